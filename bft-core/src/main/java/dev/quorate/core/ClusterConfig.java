@@ -7,7 +7,6 @@ import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -332,8 +331,7 @@ public record ClusterConfig(
     public ClusterConfig followedBy(Bytes configuration, SequenceNumber begin, Digest state) {
         ClusterConfig next = Renewal.decode(configuration)
                 .map(renewal -> renewal.next(this))
-                .orElseGet(() -> ClusterConfigYaml.parse(
-                        new String(configuration.unsafeArray(), StandardCharsets.UTF_8), "the next configuration"));
+                .orElseGet(() -> NextConfigurations.parse(configuration));
         return new ClusterConfig(
                 next.clusterId,
                 next.protocol,

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -34,8 +35,14 @@ public final class Limits {
     /** What differs from the defaults. */
     private final Map<Limit, Integer> changed;
 
+    /** All values, in the order of {@link Limit}: every message needs some. */
+    private final int[] values;
+
     private Limits(EnumMap<Limit, Integer> changed) {
         this.changed = Collections.unmodifiableMap(changed);
+        this.values = Arrays.stream(Limit.values())
+                .mapToInt(limit -> changed.getOrDefault(limit, limit.defaultValue()))
+                .toArray();
     }
 
     public static Limits defaults() {
@@ -58,8 +65,9 @@ public final class Limits {
         return new Limits(copy);
     }
 
+    @SuppressWarnings("EnumOrdinal") // Only an index in memory.
     public int get(Limit limit) {
-        return changed.getOrDefault(limit, limit.defaultValue());
+        return values[limit.ordinal()];
     }
 
     /** A limit that is a period; its unit has to be ms. */

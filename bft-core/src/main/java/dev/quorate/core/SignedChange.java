@@ -91,8 +91,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
             throw new IllegalArgumentException("the configuration has " + configuration.length()
                     + " bytes, and may have " + MAX_CONFIGURATION_BYTES);
         }
-        ClusterConfig next = ClusterConfigYaml.parse(
-                new String(configuration.unsafeArray(), StandardCharsets.UTF_8), "the next configuration");
+        ClusterConfig next = NextConfigurations.parse(configuration);
         ClusterChange.requireSuccessor(inForce, next);
         return next;
     }

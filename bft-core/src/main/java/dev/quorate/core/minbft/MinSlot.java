@@ -44,6 +44,7 @@ final class MinSlot {
     final SequenceNumber sequenceNumber;
     private final Map<View, InView> views = new TreeMap<>();
     private final Map<Digest, Batch> batches = new TreeMap<>();
+    private long bytes;
     /** What is committed here; null before. */
     Digest decided;
 
@@ -57,7 +58,9 @@ final class MinSlot {
 
     /** Keeps the batch of a PREPARE that was handled. */
     void offer(Batch batch) {
-        batches.putIfAbsent(batch.digest(), batch);
+        if (batches.putIfAbsent(batch.digest(), batch) == null) {
+            bytes += batch.encoded().length();
+        }
     }
 
     Optional<Batch> batch(Digest digest) {
@@ -67,10 +70,6 @@ final class MinSlot {
 
     /** How many bytes the batches take up. */
     long bytes() {
-        long bytes = 0;
-        for (Batch batch : batches.values()) {
-            bytes += batch.encoded().length();
-        }
         return bytes;
     }
 

@@ -55,6 +55,7 @@ final class Slot {
     Digest decided;
 
     private final Map<Digest, Batch> batches = new TreeMap<>();
+    private long bytes;
     /**
      * What this replica voted for. Somebody else may have prepared with its vote, and demand it in a later view; if that one
      * is faulty, only those who voted have the batch.
@@ -81,6 +82,14 @@ final class Slot {
         stored = false;
         storedPrepared = false;
         batches.keySet().removeIf(digest -> !wants(digest));
+        countBytes();
+    }
+
+    private void countBytes() {
+        bytes = 0;
+        for (Batch batch : batches.values()) {
+            bytes += batch.encoded().length();
+        }
     }
 
     /** Whether another batch than that of {@code digest} was accepted in this view. */
@@ -104,6 +113,7 @@ final class Slot {
         boolean isNews = held == null || (batch.authentic() && !held.authentic());
         if (isNews && wants(batch.digest())) {
             batches.put(batch.digest(), batch);
+            countBytes();
             return true;
         }
         return false;
@@ -129,10 +139,6 @@ final class Slot {
 
     /** How many bytes the batches take up. */
     long bytes() {
-        long bytes = 0;
-        for (Batch batch : batches.values()) {
-            bytes += batch.encoded().length();
-        }
         return bytes;
     }
 

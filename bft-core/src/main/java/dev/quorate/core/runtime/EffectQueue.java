@@ -58,6 +58,9 @@ public final class EffectQueue {
 
     /** Adds effects, which wait for {@link #apply}. But a {@link Effect.Halt} happens at once. */
     public void add(List<Effect> effects) {
+        if (effects.isEmpty()) {
+            return;
+        }
         queue.addAll(effects);
         for (Effect effect : effects) {
             if (effect instanceof Effect.Halt halt) {

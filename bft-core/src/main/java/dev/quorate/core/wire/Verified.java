@@ -19,6 +19,9 @@ public final class Verified<M extends Message> {
     private final Envelope envelope;
     private final Bytes frame;
 
+    /** Decoded when it is needed first. Threads that race store equal, immutable values. */
+    private UniqueIdentifier ui;
+
     Verified(M message, Envelope envelope, Bytes frame) {
         this.message = message;
         this.envelope = envelope;
@@ -63,6 +66,15 @@ public final class Verified<M extends Message> {
 
     /** The UI of a message that carries one. */
     public UniqueIdentifier ui() {
+        UniqueIdentifier decoded = ui;
+        if (decoded == null) {
+            decoded = decodeUi();
+            ui = decoded;
+        }
+        return decoded;
+    }
+
+    private UniqueIdentifier decodeUi() {
         try {
             return Ui.decode(envelope.signature());
         } catch (RejectedException e) {

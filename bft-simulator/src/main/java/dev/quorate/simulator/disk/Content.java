@@ -101,7 +101,11 @@ final class Content {
     }
 
     private static boolean startsWithZeros(ByteBuffer from) {
-        return ByteBuffer.wrap(ZEROS).equals(from.slice(from.position(), SECTOR_BYTES));
+        if (!from.hasArray()) {
+            return false;
+        }
+        int start = from.arrayOffset() + from.position();
+        return Arrays.equals(ZEROS, 0, SECTOR_BYTES, from.array(), start, start + SECTOR_BYTES);
     }
 
     /** A sector of one side that may be changed: one that the other side does not have. */

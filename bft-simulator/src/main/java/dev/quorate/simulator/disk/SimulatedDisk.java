@@ -168,7 +168,7 @@ public final class SimulatedDisk implements Disk {
     public DiskFile open(String name) throws IOException {
         Content content = names.seen().get(name);
         if (content == null) {
-            throw new NoSuchFileException(name);
+            throw new MissingFileException(name);
         }
         return new OpenFile(name, content);
     }
@@ -241,6 +241,20 @@ public final class SimulatedDisk implements Disk {
         if (dead || operations++ >= crashAt) {
             dead = true;
             throw new PowerFailure(what + file);
+        }
+    }
+
+    /** Has no stack trace: the store looks for each new chunk before it writes it, and stacks are deep in a simulation. */
+    private static final class MissingFileException extends NoSuchFileException {
+        private static final long serialVersionUID = 1;
+
+        MissingFileException(String name) {
+            super(name);
+        }
+
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
         }
     }
 

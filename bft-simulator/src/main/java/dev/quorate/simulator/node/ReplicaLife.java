@@ -54,6 +54,10 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
     private final EffectQueue effects;
     private final VirtualService service;
     private final ClusterConfig config;
+
+    /** What the outcome of validation depends on, besides the frame and its sender. */
+    private final Object context;
+
     private final Places places;
     private final List<Peer> others;
     private final Handovers handovers;
@@ -80,6 +84,7 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
         this.random = random;
         this.kept = memory;
         this.config = memory.membership().config();
+        this.context = config.epoch().code();
         this.places = new Places(config);
         this.others = places.all().stream()
                 .filter(machine -> !machine.equals(replica.peer()))
@@ -113,11 +118,6 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
         return places;
     }
 
-    /** What the outcome of validation depends on, besides the frame and its sender. */
-    private Object context() {
-        return config.epoch().code();
-    }
-
     /** Runs something unless this life has ended by then; a paused replica does it when it resumes. */
     private void ifAlive(Runnable step) {
         if (alive) {
@@ -131,11 +131,14 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
             world.network().lose(packet, replica.peer(), "the receiver does not know the sender");
             return;
         }
-        handovers
-                .answerTo(packet.frame())
-                .ifPresent(news -> world.network().send(new Packet(replica.peer(), news), packet.from()));
+
         Validation validation =
-                world.validatedFrames().of(Places.from(sender.get(), packet), core.validator(), context());
+                world.validatedFrames().of(Places.from(sender.get(), packet), core.validator(), context);
+        if (validation instanceof Validation.Rejected) {
+            handovers
+                    .answerTo(packet.frame())
+                    .ifPresent(news -> world.network().send(new Packet(replica.peer(), news), packet.from()));
+        }
         world.journal()
                 .add(new SimEvent.Delivered(
                         world.now(), sentAtNanos, packet.from(), replica.peer(), packet.frame(), validation));
@@ -232,7 +235,7 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
     private void kept(Effect.Persist record) {
         if (replica.isWatched()) {
             List<Verified<? extends Message>> messages = new ArrayList<>();
-            if (world.validatedFrames().of(record.record(), self(), core.validator(), context())
+            if (world.validatedFrames().of(record.record(), self(), core.validator(), context)
                     instanceof Validation.Accepted accepted) {
                 messages.add(accepted.message());
             }

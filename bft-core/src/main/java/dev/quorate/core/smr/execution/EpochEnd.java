@@ -32,7 +32,11 @@ import java.util.stream.Collectors;
  */
 public final class EpochEnd {
     /** The code of the epoch that follows, the position at which this one ends, and the configuration of the next. */
-    private record Pending(long next, SequenceNumber at, Bytes configuration) {}
+    private record Pending(long next, SequenceNumber at, Bytes configuration, Optional<Renewal> renewal) {
+        Pending(long next, SequenceNumber at, Bytes configuration) {
+            this(next, at, configuration, Renewal.decode(configuration));
+        }
+    }
 
     private final ClusterConfig config;
     private final Window window;
@@ -105,7 +109,7 @@ public final class EpochEnd {
 
     /** The renewal that ends the epoch, if one does. */
     private Optional<Renewal> renewal() {
-        return pending.flatMap(end -> Renewal.decode(end.configuration()));
+        return pending.flatMap(Pending::renewal);
     }
 
     /** Whether the epoch ends because administrators have changed the configuration. */

@@ -1,0 +1,35 @@
+package dev.quorate.core;
+
+import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Reads the configuration that a change leads to, once in a process. A replica needs it three times, and each client once, while
+ * the cluster pauses between two epochs. Each time would parse it and check all its keys. Thread-safe.
+ *
+ * <p>Bound: {@value #KEPT} configurations, which administrators or a quorum have signed.
+ */
+final class NextConfigurations {
+    private static final int KEPT = 4;
+
+    /** The oldest first. */
+    private static final Map<Bytes, ClusterConfig> PARSED = new LinkedHashMap<>();
+
+    private NextConfigurations() {}
+
+    /** Throws {@link ConfigException} if the text is no valid configuration. */
+    static synchronized ClusterConfig parse(Bytes yaml) {
+        ClusterConfig config = PARSED.get(yaml);
+        if (config == null) {
+            config = ClusterConfigYaml.parse(
+                    new String(yaml.unsafeArray(), StandardCharsets.UTF_8), "the next configuration");
+            PARSED.put(yaml.compact(), config);
+            if (PARSED.size() > KEPT) {
+                PARSED.remove(PARSED.keySet().iterator().next());
+            }
+        }
+        return config;
+    }
+}
