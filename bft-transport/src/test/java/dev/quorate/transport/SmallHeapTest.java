@@ -21,10 +21,12 @@ import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.KeyFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,11 +65,8 @@ class SmallHeapTest {
         // The other limits are the defaults.
         LocalCluster cluster = LocalCluster.of(4, 3, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000));
         List<TestPeer> connections = new ArrayList<>();
-        Process small = start(cluster);
+        Process small = start(cluster, SMALL.value());
         try {
-            // What else it prints is its log.
-            assertThat(small.inputReader().lines().anyMatch("replica 1 has started"::equals))
-                    .isTrue();
             floodWithProposals(cluster);
             try (TestPeer hostile = TestPeer.member(cluster, cluster.port(SMALL.value()), cluster.client(1), 1)) {
                 floodWithRequests(cluster, hostile);
@@ -92,6 +91,42 @@ class SmallHeapTest {
             for (TestPeer connection : connections) {
                 connection.close();
             }
+            small.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Each state has other results than the one before, and the requests fill the window and the history. */
+    @Test
+    void x4AClientThatReplacesAllResultsBetweenCheckpointsDoesNotFillTheMemory() throws Exception {
+        LocalCluster cluster = LocalCluster.of(1, 3, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000));
+        Process small = start(cluster, 0);
+        try (TestPeer greedy = TestPeer.member(cluster, cluster.port(0), cluster.client(GREEDY.value()), 1);
+                BftClient honest = cluster.connect(0)) {
+            Sealer sealer = cluster.clientSealer(GREEDY.value());
+            List<RequestId> asked = new ArrayList<>();
+            for (int number = 1; number <= 80; number++) {
+                for (int session = 1; session <= 12; session++) {
+                    RequestId id = new RequestId(GREEDY, session, number);
+                    greedy.send(sealer.seal(new Request(id, session == 1 ? operation : Bytes.EMPTY))
+                            .frame());
+                    asked.add(id);
+                }
+                while (largeResults(honest) < asked.size()) {
+                    assertThat(small.isAlive()).isTrue();
+                }
+            }
+            List<Bytes> again = asked.stream()
+                    .map(id -> sealer.seal(new Request(id, Bytes.EMPTY)).frame())
+                    .toList();
+            for (Bytes frame : again) {
+                greedy.send(frame);
+            }
+            greedy.send(sealer.seal(new Request(new RequestId(GREEDY, 13, 1), Bytes.EMPTY))
+                    .frame());
+            while (largeResults(honest) == asked.size()) {
+                assertThat(small.isAlive()).isTrue();
+            }
+        } finally {
             small.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
         }
     }
@@ -147,12 +182,12 @@ class SmallHeapTest {
         return cluster.clientSealer(1).seal(new Request(new RequestId(new ClientId(1), session, number), operation));
     }
 
-    private Process start(LocalCluster cluster) throws IOException {
+    private Process start(LocalCluster cluster, int id) throws IOException {
         Path config = Files.writeString(
                 folder.resolve("cluster.yaml"), cluster.config().toYaml());
         Path key = folder.resolve("replica.key");
-        KeyFiles.write(key, cluster.replica(SMALL.value()).key());
-        return new ProcessBuilder(
+        KeyFiles.write(key, cluster.replica(id).key());
+        Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx512m",
                         "-XX:+ExitOnOutOfMemoryError",
@@ -163,6 +198,10 @@ class SmallHeapTest {
                         key.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
+        // What else it prints is its log.
+        assertThat(process.inputReader().lines().anyMatch(("replica " + id + " has started")::equals))
+                .isTrue();
+        return process;
     }
 
     /** One client gets the largest results, and the others how many these were. */
@@ -173,7 +212,11 @@ class SmallHeapTest {
         public byte[] execute(Operation operation) {
             if (operation.client().equals(GREEDY)) {
                 large++;
-                return new byte[Limit.MAX_RESULT_BYTES.defaultValue()];
+                byte[] result = new byte[Limit.MAX_RESULT_BYTES.defaultValue()];
+                for (int at = 0; at < result.length; at += 4096) {
+                    ByteBuffer.wrap(result).putLong(at, large << 32 | at); // States would share equal chunks.
+                }
+                return result;
             }
             return Counter.add(large);
         }

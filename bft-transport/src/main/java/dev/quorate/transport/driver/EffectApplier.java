@@ -13,6 +13,9 @@ import java.util.function.Consumer;
 
 /** Makes happen what the protocol wants to happen. For the replica thread only, which waits for the store. */
 final class EffectApplier {
+    /** Small requests can ask for large results again, and each reply that waits holds copies of one. */
+    private static final int MOST_REPLY_BYTES = 4 << 20;
+
     private final ReplicaCore core;
     private final Persistence persistence;
     private final Outgoing outgoing;
@@ -24,6 +27,7 @@ final class EffectApplier {
     private final Consumer<Event.Recovered> ended;
     private final Consumer<IOException> failed;
     private final EffectQueue effects;
+    private long replyBytes;
 
     /**
      * @param happened gets what some effects lead to
@@ -61,17 +65,23 @@ final class EffectApplier {
      */
     void add(List<Effect> wanted) {
         effects.add(wanted);
+        for (Effect effect : wanted) {
+            if (effect instanceof Effect.SendToClient reply) {
+                replyBytes += reply.reply().frame().length();
+            }
+        }
     }
 
     /** Applies all that waits. */
     void apply() {
+        replyBytes = 0;
         effects.apply();
         outgoing.flush();
     }
 
     /** Whether what there is should be applied before anything more is handled. */
     boolean mustApply() {
-        return persistence.mustPersist();
+        return persistence.mustPersist() || replyBytes > MOST_REPLY_BYTES;
     }
 
     private void await(EffectQueue.Deed deed, Runnable then) {

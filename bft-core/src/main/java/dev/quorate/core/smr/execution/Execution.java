@@ -1,6 +1,8 @@
 package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.AgreedValues;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
@@ -70,6 +72,7 @@ public final class Execution {
     private final Replies replies;
     private final Effects effects;
     private final History history;
+    private final UnstableResults unstable;
 
     private final Deque<InService> inService = new ArrayDeque<>();
     /** How many requests of the first of them have their results. */
@@ -93,7 +96,7 @@ public final class Execution {
             RequestPool pool,
             Replies replies,
             Effects effects,
-            History history) {
+            Limits limits) {
         this.readings = readings;
         this.window = window;
         this.epochEnd = epochEnd;
@@ -103,7 +106,8 @@ public final class Execution {
         this.pool = pool;
         this.replies = replies;
         this.effects = effects;
-        this.history = history;
+        this.history = new History(limits.get(Limit.HISTORY_BYTES));
+        this.unstable = new UnstableResults(limits);
     }
 
     /** What was executed last. */
@@ -131,7 +135,7 @@ public final class Execution {
         while (!installing && !isAtCheckpoint() && !hasEnded()) {
             SequenceNumber next = scheduled.next();
             Optional<Batch> batch = committed.apply(next);
-            if (batch.isEmpty()) {
+            if (batch.isEmpty() || waitsForStable()) {
                 return;
             }
             schedule(next, batch.get());
@@ -141,6 +145,17 @@ public final class Execution {
     /** Whether the service is on its way to a checkpoint, beyond which it gets nothing yet. */
     private boolean isAtCheckpoint() {
         return window.isCheckpoint(scheduled) && scheduled.isAfter(executed);
+    }
+
+    /** Whether the service gets nothing more until a checkpoint is stable: the window is used up, or the room for results. */
+    public boolean waitsForStable() {
+        return !window.high().isAfter(scheduled)
+                || (window.isCheckpoint(scheduled) && unstable.areTooMany(window.low()));
+    }
+
+    /** Makes room for more results. A checkpoint for which a mended replica has vouched wrongly may never become stable. */
+    public void allowMoreResults() {
+        unstable.startOver();
     }
 
     /** Whether the service was given the last batch of this epoch. */
@@ -231,6 +246,7 @@ public final class Execution {
      * streams begin, and the sessions.
      */
     private Bookkeeping bookkeeping() {
+        unstable.add(executed, sessions.takeNewResultBytes(), window.low());
         Bytes first = epochEnd.encode(timeMillis);
         Bytes streams = starts.encode(executed);
         Bytes rejoined = rejoins.encode(!streams.isEmpty());
@@ -285,6 +301,7 @@ public final class Execution {
         scheduled = at;
         executed = at;
         history.startOver();
+        unstable.startOver();
         ByteBuffer in = ByteBuffer.wrap(image.bookkeeping().unsafeArray());
         timeMillis = decode(in, at);
         byte[] table = new byte[in.remaining()];

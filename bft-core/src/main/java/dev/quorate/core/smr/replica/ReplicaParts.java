@@ -22,7 +22,6 @@ import dev.quorate.core.smr.execution.Backlog;
 import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.FastReads;
-import dev.quorate.core.smr.execution.History;
 import dev.quorate.core.smr.execution.Rejoins;
 import dev.quorate.core.smr.execution.StreamStarts;
 import dev.quorate.core.smr.request.Replies;
@@ -41,6 +40,9 @@ import java.util.function.Supplier;
 public final class ReplicaParts {
     /** At the end of the window, requests wait so many times longer before the primary is blamed. */
     private static final int SLOWER_AT_END = 8;
+
+    /** For so many status intervals at most, large results hold up execution at one checkpoint. */
+    private static final int LONGEST_FOR_RESULTS = 50;
 
     private static final byte[] REJOIN_DOMAIN = "quorate-rejoin\0".getBytes(StandardCharsets.US_ASCII);
 
@@ -112,9 +114,9 @@ public final class ReplicaParts {
         pool = new RequestPool(limits);
         replies = new Replies(self, config.n(), limits, sealer, effects);
         rejoins = new Rejoins(self, config, quorums.weak(), epochEnd, sealer, window, effects);
-        History history = new History(limits.get(Limit.HISTORY_BYTES));
+
         execution =
-                new Execution(readings, window, epochEnd, sessions, rejoins, starts, pool, replies, effects, history);
+                new Execution(readings, window, epochEnd, sessions, rejoins, starts, pool, replies, effects, limits);
         boolean minBft = config.protocol() == Protocol.MINBFT;
         backlog = new Backlog(
                 self,
@@ -228,8 +230,7 @@ public final class ReplicaParts {
 
     /** Whether its service has nothing to do, although the window is not used up. */
     private boolean isIdle() {
-        return execution.scheduled().equals(execution.executed())
-                && window.high().isAfter(execution.executed());
+        return execution.scheduled().equals(execution.executed()) && !execution.waitsForStable();
     }
 
     /**
@@ -238,8 +239,7 @@ public final class ReplicaParts {
      * again at once.
      */
     private void countTicksAtEnd() {
-        boolean stands =
-                !window.high().isAfter(execution.scheduled()) && window.low().equals(stableBefore);
+        boolean stands = execution.waitsForStable() && window.low().equals(stableBefore);
         stableBefore = window.low();
         ticksAtEnd = stands ? ticksAtEnd + 1 : 0;
     }
@@ -253,6 +253,9 @@ public final class ReplicaParts {
         serviceIsBusy = !moves && execution.scheduled().isAfter(execution.executed());
         boolean blames = permits(Mode.Permission.BLAME);
         countTicksAtEnd();
+        if (ticksAtEnd > 0 && ticksAtEnd % LONGEST_FOR_RESULTS == 0) {
+            execution.allowMoreResults();
+        }
         if (blames && ticksAtEnd % SLOWER_AT_END == 0) {
             pool.tick();
             rejoins.tick();

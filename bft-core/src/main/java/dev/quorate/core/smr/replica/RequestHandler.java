@@ -39,6 +39,9 @@ public final class RequestHandler {
             answerQuestion(id);
             return;
         }
+        if (parts.replies.hasAnsweredAgain(id)) {
+            return; // Before the result is looked up, which copies a large one.
+        }
         Optional<Result> answer = parts.sessions.answer(id);
         if (answer.isPresent()) {
             parts.replies.again(id, answer.get(), parts.view());

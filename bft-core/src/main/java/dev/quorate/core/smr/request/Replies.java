@@ -61,6 +61,11 @@ public final class Replies {
         }
     }
 
+    /** Whether the budget for this request is used up in this interval. */
+    public boolean hasAnsweredAgain(RequestId request) {
+        return answeredAgain.contains(request);
+    }
+
     /** A client asks which session it may use: needs no budget, since the answer is no longer than the question. */
     public void toQuestion(RequestId question, long session, View view) {
         Bytes value =

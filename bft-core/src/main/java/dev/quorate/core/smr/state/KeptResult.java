@@ -1,5 +1,6 @@
 package dev.quorate.core.smr.state;
 
+import dev.quorate.core.Limits;
 import dev.quorate.core.SnapshotPart;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -8,10 +9,14 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A result that is kept for a client that asks again. A large one is a part of the state by itself: it is hashed when a state
- * is first written with it, and all later states share it.
+ * is first written with it, and all later states share it. It is kept in the pieces that states have, so they need no copy, and
+ * the heap no long arrays, which may take twice their size.
  */
 final class KeptResult {
     /** From this size on, in bytes, a result is a part of its own: many files, or much rewriting. */
@@ -21,14 +26,30 @@ final class KeptResult {
     /** Of all results that were ever kept: the order in which they were executed. */
     private final long order;
 
-    private final Result result;
+    private final Result.Outcome outcome;
+    private final int length;
+    private final List<Bytes> pieces;
     /** Null until a state was written with it. Two threads may make equal ones. */
-    private volatile SnapshotPart part;
+    private volatile List<SnapshotPart> parts;
 
     KeptResult(RequestId request, long order, Result result) {
         this.request = request;
         this.order = order;
-        this.result = result;
+        this.outcome = result.outcome();
+        this.length = result.value().length();
+        this.pieces = length <= StateImage.CHUNK_BYTES
+                ? List.of(result.value())
+                : cut(result.value().unsafeBuffer());
+    }
+
+    private static List<Bytes> cut(ByteBuffer value) {
+        List<Bytes> pieces = new ArrayList<>();
+        while (value.hasRemaining()) {
+            byte[] piece = new byte[Math.min(value.remaining(), StateImage.CHUNK_BYTES)];
+            value.get(piece);
+            pieces.add(Bytes.wrap(piece));
+        }
+        return pieces;
     }
 
     RequestId request() {
@@ -39,31 +60,41 @@ final class KeptResult {
         return order;
     }
 
+    /** Copies a value that has several pieces. */
     Result result() {
-        return result;
+        if (pieces.size() == 1) {
+            return new Result(outcome, pieces.get(0));
+        }
+        ByteBuffer value = ByteBuffer.allocate(length);
+        pieces.forEach(piece -> value.put(piece.unsafeBuffer()));
+        return new Result(outcome, Bytes.wrap(value.array()));
+    }
+
+    /** What it counts for against {@code keptResultBytes}. */
+    long bytes() {
+        return (long) length + Limits.RESULT_OVERHEAD;
     }
 
     boolean isLarge() {
-        return result.value().length() >= LARGE_BYTES;
+        return length >= LARGE_BYTES;
     }
 
     /** The value of a large result. */
-    SnapshotPart part() {
-        if (part == null) {
-            part = SnapshotPart.of(result.value());
+    List<SnapshotPart> parts() {
+        if (parts == null) {
+            parts = pieces.stream().map(SnapshotPart::of).toList();
         }
-        return part;
+        return parts;
     }
 
     /** Instead of its value a large result has its length, negated. */
     void encode(DataOutputStream out) throws IOException {
         out.writeLong(request.session());
         out.writeLong(request.number());
-        out.writeInt(result.outcome().code());
-        int length = result.value().length();
+        out.writeInt(outcome.code());
         out.writeInt(isLarge() ? -length : length);
         if (!isLarge()) {
-            out.write(result.value().unsafeArray());
+            out.write(pieces.get(0).unsafeArray());
         }
     }
 

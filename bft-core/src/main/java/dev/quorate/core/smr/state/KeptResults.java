@@ -42,7 +42,7 @@ final class KeptResults {
         List<SnapshotPart> large() {
             return results.stream()
                     .filter(KeptResult::isLarge)
-                    .map(KeptResult::part)
+                    .flatMap(kept -> kept.parts().stream())
                     .toList();
         }
     }
@@ -69,6 +69,11 @@ final class KeptResults {
 
     private long bytes;
     private long executed;
+
+    /** The order of the first result since the last state, and how many bytes are kept from there on. */
+    private long firstNew;
+
+    private long newBytes;
 
     KeptResults(Limits limits) {
         this.perSession = limits.get(Limit.REQUESTS_PER_SESSION);
@@ -97,7 +102,7 @@ final class KeptResults {
                 .computeIfAbsent(request.session(), session -> new TreeMap<>())
                 .put(request.number(), kept);
         client.byOrder.put(kept.order(), kept);
-        grow(client, size(result));
+        count(client, kept, 1);
         byBytes.add(client);
         while (bytes > maxBytes) {
             Client largest = byBytes.last();
@@ -115,7 +120,7 @@ final class KeptResults {
             byBytes.remove(client);
             for (KeptResult kept : client.sessions.remove(session).values()) {
                 client.byOrder.remove(kept.order());
-                grow(client, -size(kept.result()));
+                count(client, kept, -1);
             }
             putBack(client);
         }
@@ -135,7 +140,7 @@ final class KeptResults {
         KeptResult kept = ofSession == null ? null : ofSession.remove(number);
         if (kept != null) {
             client.byOrder.remove(kept.order());
-            grow(client, -size(kept.result()));
+            count(client, kept, -1);
             if (ofSession.isEmpty()) {
                 client.sessions.remove(session);
             }
@@ -150,14 +155,21 @@ final class KeptResults {
         }
     }
 
-    private void grow(Client client, long by) {
+    /** @param sign 1 for a result that is added, -1 for one that is removed */
+    private void count(Client client, KeptResult kept, int sign) {
+        long by = sign * kept.bytes();
+        newBytes += kept.order() >= firstNew ? by : 0;
         client.frozen = null;
         client.bytes += by;
         bytes += by;
     }
 
-    private static long size(Result result) {
-        return (long) result.value().length() + Limits.RESULT_OVERHEAD;
+    /** How many of the kept bytes have been added since the last call. */
+    long takeNewBytes() {
+        long taken = newBytes;
+        newBytes = 0;
+        firstNew = executed;
+        return taken;
     }
 
     /** What is kept now, of each client: equal for equal ones. Costs something for clients that have changed only. */
@@ -185,5 +197,6 @@ final class KeptResults {
                 add(request, new Result(outcome, KeptResult.decodeValue(in, large)));
             }
         }
+        takeNewBytes();
     }
 }

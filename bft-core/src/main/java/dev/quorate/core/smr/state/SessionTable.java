@@ -196,6 +196,11 @@ public class SessionTable {
         return new Bookkeeping(Bytes.wrap(bytes.toByteArray()), kept);
     }
 
+    /** How many bytes of results the next state does not share with the last one. To be called once at each checkpoint. */
+    public long takeNewResultBytes() {
+        return results.takeNewBytes();
+    }
+
     /** A new epoch begins with these clients. Nothing that others signed before counts in it, so none of it can execute twice. */
     public void retain(Set<ClientId> admitted) {
         clients.keySet().retainAll(admitted);
