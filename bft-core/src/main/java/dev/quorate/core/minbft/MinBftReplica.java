@@ -1,7 +1,6 @@
 package dev.quorate.core.minbft;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -91,7 +90,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         ordering =
                 new Ordering(parts, log, viewChanges::beginning, new ValuesCheck(parts, predicts), streams, proposed);
         proposer = new Proposer(parts, predicts, proposed, ordering::propose);
-        proposer.set(this::marksAt, this::mayPropose, this::hasRoom);
+        proposer.set(this::marksAt, this::mayPropose);
         viewChanges.set(streams, ordering, proposer);
         statuses = new MinStatusHandler(parts, log, streams, viewChanges);
         oldCopy = new OldCopy(parts);
@@ -150,14 +149,6 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         return !waits || ticksForMarks > MOST_TICKS_FOR_MARKS;
     }
 
-    /**
-     * Faulty replicas may keep this one's stream from being forgotten while a correct one is away. That one has to read it
-     * later, so the primary adds only empty batches to a long one.
-     */
-    private boolean hasRoom() {
-        return streams.own().proposalBytes() < 3L * config.limits().get(Limit.WINDOW_BYTES);
-    }
-
     @Override
     protected Proposer proposer() {
         return proposer;
@@ -181,6 +172,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     @Override
     protected void proceed(boolean moved) {
         boolean knewOwn = streams.areKnown();
+        streams.dropBatches(log.floor());
         startFromStable();
         streams.drain();
         if (!knewOwn && streams.areKnown()) {
@@ -312,6 +304,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     @Override
     protected void tick() {
         ticksForMarks++;
+        streams.onTick();
         ordering.voteForHeld();
     }
 

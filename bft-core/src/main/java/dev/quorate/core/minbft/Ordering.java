@@ -28,7 +28,7 @@ final class Ordering {
     /** A backup suspects the primary if the starts leave more windows of its own votes than this. */
     private static final int MOST_WINDOWS = 8;
     /** The primary waits if the starts leave more windows of a replica's votes than this. */
-    static final int MOST_LEFT = 4;
+    private static final int MOST_LEFT = 4;
 
     private final ReplicaParts parts;
     private final PositionLog<MinSlot> log;
@@ -68,17 +68,19 @@ final class Ordering {
             parts.synchronizer.suspect("the others have gone on without it");
             return;
         }
-        noteProposed(view, at, batch);
-        streams.say(() -> new MinPrepare(parts.self, view, at, batch.digest(), 0, Optional.of(batch)));
+        MinPrepare prepare = new MinPrepare(parts.self, view, at, batch.digest(), 0, Optional.of(batch));
+        noteProposed(prepare);
+        streams.say(() -> prepare);
     }
 
     /** This replica has proposed a batch, now or before a restart. */
-    private void noteProposed(View view, SequenceNumber at, Batch batch) {
+    private void noteProposed(MinPrepare prepare) {
+        View view = prepare.view();
+        SequenceNumber at = prepare.sequenceNumber();
         if (!view.equals(proposedIn) || at.isAfter(proposed)) {
             proposed = at;
             proposedIn = view;
-            boolean isNew = !batch.requests().isEmpty() && !isProposedAgain(at, view);
-            proposedBytes.add(view, at, isNew ? batch.encoded().length() : 0);
+            proposedBytes.add(view, at, isProposedAgain(at, view) ? 0 : StreamRoom.lengthOf(prepare));
         }
     }
 
@@ -98,10 +100,13 @@ final class Ordering {
     void onPrepare(Verified<MinPrepare> received) {
         MinPrepare prepare = received.message();
         SequenceNumber at = prepare.sequenceNumber();
-        Batch batch = prepare.batch().orElseThrow();
         if (prepare.replica().equals(parts.self)) {
-            noteProposed(prepare.view(), at, batch);
+            noteProposed(prepare);
         }
+        if (prepare.batch().isEmpty()) {
+            return; // A stable checkpoint covers its position.
+        }
+        Batch batch = prepare.batch().get();
         // A replica that executes this batch forgets messages. So nothing that they concern may still be open.
         batch.marks().ifPresent(parts.checkpoints::learn);
         if (log.accepts(at)) {

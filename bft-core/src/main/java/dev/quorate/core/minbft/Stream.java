@@ -1,6 +1,5 @@
 package dev.quorate.core.minbft;
 
-import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -13,7 +12,6 @@ import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.StreamPosition;
-import dev.quorate.core.smr.replica.ProposedBytes;
 import dev.quorate.core.wire.Verified;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +21,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * The stream of one replica: what it sends with its USIG, in the order of the counters (Veronese et al. 2013, section 4.2).
@@ -32,30 +31,23 @@ import java.util.TreeSet;
  * up its counter.
  *
  * <p>Bounds: {@link #WAITING} messages or {@link #WAITING_BYTES} that came too early; what exceeds that is dropped and fetched
- * again. Of messages that count: a vote for each position in each view, and two more, since the start. Of the others:
- * {@link #mostIdleBytes}; what exceeds that waits until the start moves.
+ * again. For handled messages, see {@link StreamRoom}.
  */
 final class Stream {
     private static final int WAITING = 1024;
-    private static final long WAITING_BYTES = 64 << 20;
-    private static final long IDLE_BYTES = 16 << 20;
-    /** The size of a vote with the largest UIs. */
-    private static final long VOTE_BYTES = 4096;
+    private static final long WAITING_BYTES = 32 << 20;
 
     final ReplicaId of;
     private final boolean isOwn;
     private final MinParts rules;
     private final long window;
-    private final Limits limits;
     /** All handled messages from the start on, without a gap. */
     final NavigableMap<Long, Verified<? extends ReplicaMessage>> log = new TreeMap<>();
     /** Those of them that do not count. */
     private final NavigableSet<Long> idle = new TreeSet<>();
 
-    private final long mostIdleBytes;
-    private long idleBytes;
-    /** Of all PREPAREs since the start. */
-    private long proposalBytes;
+    final StreamRoom room;
+
     /** Until which stable checkpoint the store keeps each message; only those stored since the last restart. */
     final NavigableMap<Long, SequenceNumber> keptUpTo = new TreeMap<>();
 
@@ -67,8 +59,9 @@ final class Stream {
     private long next = 1;
     /** The last VIEW-CHANGE before the start. */
     private Optional<StreamPosition.Left> leftBeforeStart = Optional.empty();
-    /** If this replica joined the stream in the middle: it does not judge votes up to this position. */
-    private SequenceNumber joinedAfter = SequenceNumber.ZERO;
+    /** The checkpoint to which the start belongs. Votes up to there decide nothing any more. */
+    private SequenceNumber settled = SequenceNumber.ZERO;
+
     /** Up to this view, the sender may have sent another NEW-VIEW before this replica joined. */
     private View doubtful = View.ZERO;
 
@@ -83,7 +76,9 @@ final class Stream {
     /** The last position that the sender proposed as the primary of its view; null if there is none. */
     private SequenceNumber proposed;
 
-    private ProposedBytes proposedBytes;
+    /** Up to this position, the sender proposes again what its view begins with. */
+    private SequenceNumber demanded = SequenceNumber.ZERO;
+
     /** The positions at which the sender voted in its view, up to a window below the highest one. */
     private final NavigableSet<SequenceNumber> voted = new TreeSet<>();
 
@@ -95,11 +90,7 @@ final class Stream {
         this.isOwn = isOwn;
         this.rules = rules;
         this.window = window;
-        this.limits = limits;
-        this.proposedBytes = new ProposedBytes(limits);
-        // To a replica that joins in the middle, several windows of votes and proposals may be useless.
-        this.mostIdleBytes =
-                IDLE_BYTES + VOTE_BYTES * window + (long) Ordering.MOST_LEFT * limits.get(Limit.WINDOW_BYTES);
+        this.room = new StreamRoom(window, limits);
     }
 
     /** The first counter that is kept. */
@@ -142,11 +133,6 @@ final class Stream {
         return votes;
     }
 
-    /** How many bytes the PREPAREs since the start have. */
-    long proposalBytes() {
-        return proposalBytes;
-    }
-
     /** How many votes of its view would be kept if it began at {@code place}. */
     long votesFrom(long place) {
         return log.tailMap(place, true).entrySet().stream()
@@ -176,6 +162,15 @@ final class Stream {
             forget(waiting.pollLastEntry());
         }
         return true;
+    }
+
+    /** Removes the first waiting message. If it came from the store, the room that it got goes with it. */
+    private Map.Entry<Long, Verified<? extends ReplicaMessage>> takeFirst() {
+        Map.Entry<Long, Verified<? extends ReplicaMessage>> first = waiting.pollFirstEntry();
+        forget(first);
+        mostWaiting = Math.min(mostWaiting, waiting.size() + WAITING);
+        mostWaitingBytes = Math.min(mostWaitingBytes, waitingBytes + WAITING_BYTES);
+        return first;
     }
 
     /** A waiting message was removed. */
@@ -246,16 +241,20 @@ final class Stream {
     }
 
     /**
-     * Whether a message cannot matter to this replica: it is from an earlier epoch, or this replica joined the stream in the
-     * middle and has a state that makes the message irrelevant.
+     * Whether a message cannot matter: it is from an earlier epoch, votes at a settled position, or is a NEW-VIEW that may not be
+     * the first.
      */
     boolean isUseless(ReplicaMessage message) {
         return message instanceof MinPast
                 || (message instanceof MinNewView begun
                         && (!followed || begun.view().compareTo(doubtful) <= 0))
-                || MinMessages.positionOf(message)
-                        .filter(at -> !at.isAfter(joinedAfter))
-                        .isPresent();
+                || isSettled(message);
+    }
+
+    private boolean isSettled(ReplicaMessage message) {
+        return MinMessages.positionOf(message)
+                .filter(at -> !at.isAfter(settled))
+                .isPresent();
     }
 
     /** Whether this replica must know the beginning of a message's view to judge it. */
@@ -271,9 +270,34 @@ final class Stream {
         if (isOwn) {
             return true;
         } else if (!counts) {
-            return idleBytes + said.frame().length() <= mostIdleBytes;
+            return room.hasRoomForBallast(said);
         }
-        return !(said.message() instanceof MinPrepare prepare) || fits(prepare, beginning.orElseThrow());
+        // A batch that is proposed again has passed this check before.
+        return !(said.message() instanceof MinPrepare prepare)
+                || !prepare.sequenceNumber().isAfter(beginning.orElseThrow().high())
+                || room.hasRoomFor(prepare);
+    }
+
+    /** Accounts for the room that a handled message takes. */
+    private void weigh(long counter, Verified<? extends ReplicaMessage> said) {
+        if (idle.contains(counter) || isSettled(said.message())) {
+            room.addBallast(said);
+        } else if (said.message() instanceof MinPrepare prepare
+                && prepare.view().equals(view)
+                && prepare.sequenceNumber().isAfter(demanded)) {
+            room.add(prepare);
+        }
+    }
+
+    /** Replaces each message by the part of it that is still needed. */
+    void shrink(UnaryOperator<Verified<? extends ReplicaMessage>> needed) {
+        log.replaceAll((counter, said) -> needed.apply(said));
+        waiting.replaceAll((counter, said) -> needed.apply(said));
+        waitingBytes = waiting.values().stream()
+                .mapToLong(said -> said.frame().length())
+                .sum();
+        room.empty();
+        log.forEach(this::weigh);
     }
 
     /**
@@ -285,21 +309,6 @@ final class Stream {
         return prepare.sequenceNumber().isAfter(proposed != null ? proposed : low);
     }
 
-    /** A batch that is proposed again has passed this check before. */
-    private boolean fits(MinPrepare prepare, Beginning beginning) {
-        SequenceNumber at = prepare.sequenceNumber();
-        int length = lengthOf(prepare);
-        return length == 0 || !at.isAfter(beginning.high()) || proposedBytes.fits(view, at, length);
-    }
-
-    /** Without requests a batch always fits: a correct primary proposes such ones when it has no room. */
-    private static int lengthOf(MinPrepare prepare) {
-        return prepare.batch()
-                .filter(batch -> !batch.requests().isEmpty())
-                .map(batch -> batch.encoded().length())
-                .orElse(0);
-    }
-
     /** No correct replica votes more than a window below its highest vote: its stable checkpoint is above that. */
     private boolean isFirst(SequenceNumber at) {
         return !voted.contains(at) && (voted.isEmpty() || at.plus(window).isAfter(voted.last()));
@@ -307,17 +316,16 @@ final class Stream {
 
     /** The next message has been judged. */
     void advance(boolean counts, Optional<Beginning> beginning) {
-        Map.Entry<Long, Verified<? extends ReplicaMessage>> first = waiting.pollFirstEntry();
-        forget(first);
+        Map.Entry<Long, Verified<? extends ReplicaMessage>> first = takeFirst();
         log.put(first.getKey(), first.getValue());
         next = first.getKey() + 1;
-        proposalBytes += proposalBytes(first.getValue());
+
         if (counts) {
             note(first.getValue().message(), first.getKey(), beginning);
         } else {
             idle.add(first.getKey());
-            idleBytes += first.getValue().frame().length();
         }
+        weigh(first.getKey(), first.getValue());
     }
 
     private void note(ReplicaMessage said, long counter, Optional<Beginning> beginning) {
@@ -329,11 +337,9 @@ final class Stream {
         } else {
             SequenceNumber at = MinMessages.positionOf(said).orElseThrow();
             votes++;
-            if (said instanceof MinPrepare prepare) {
+            if (said instanceof MinPrepare) {
                 proposed = at;
-                if (beginning.filter(known -> !at.isAfter(known.high())).isEmpty()) {
-                    proposedBytes.add(view, at, lengthOf(prepare));
-                }
+                demanded = beginning.map(Beginning::high).orElse(SequenceNumber.ZERO);
             } else {
                 voted.add(at);
                 while (!voted.first().plus(window).isAfter(voted.last())) {
@@ -341,10 +347,6 @@ final class Stream {
                 }
             }
         }
-    }
-
-    private static long proposalBytes(Verified<? extends ReplicaMessage> said) {
-        return said.message() instanceof MinPrepare ? said.frame().length() : 0;
     }
 
     /** The messages that count, by their counters. */
@@ -363,7 +365,6 @@ final class Stream {
         followed = isFollowed;
         newView = Optional.empty();
         proposed = null;
-        proposedBytes = new ProposedBytes(limits);
         voted.clear();
         votes = 0;
     }
@@ -379,7 +380,7 @@ final class Stream {
     private void goOnAt(long place) {
         next = place;
         while (!waiting.isEmpty() && waiting.firstKey() < next) {
-            forget(waiting.pollFirstEntry());
+            takeFirst();
         }
     }
 
@@ -390,16 +391,23 @@ final class Stream {
      * @param lastKnown the highest view for which the sender may have left before {@code position}
      */
     void startFrom(StreamPosition position, SequenceNumber after, View lastKnown) {
-        if (position.counter() <= start) {
-            return;
+        if (position.counter() > start) {
+            moveStart(position, after, lastKnown);
         }
+        // This replica's own votes still show where it has to go on.
+        if (!isOwn) {
+            settled = after;
+        }
+        room.empty();
+        log.forEach(this::weigh);
+    }
+
+    private void moveStart(StreamPosition position, SequenceNumber after, View lastKnown) {
         start = position.counter();
+        room.shrink();
         NavigableMap<Long, Verified<? extends ReplicaMessage>> forgotten = log.headMap(start, false);
         forgotten.forEach((counter, said) -> {
-            proposalBytes -= proposalBytes(said);
-            if (idle.remove(counter)) {
-                idleBytes -= said.frame().length();
-            } else {
+            if (!idle.remove(counter)) {
                 leftBeforeStart = leftBy(said).or(() -> leftBeforeStart);
                 boolean isVote = MinMessages.positionOf(said.message()).isPresent();
                 votes -= isVote && MinMessages.viewOf(said.message()).equals(view) ? 1 : 0;
@@ -408,7 +416,7 @@ final class Stream {
         forgotten.clear();
         keptUpTo.headMap(Math.min(start, next - 1), false).clear();
         if (next < start) {
-            joinedAfter = after;
+            settled = after;
             doubtful = isOwn ? View.ZERO : lastKnown;
             leftBeforeStart = position.left();
             goTo(leftBeforeStart.map(StreamPosition.Left::view).orElse(View.ZERO), false);
@@ -420,7 +428,7 @@ final class Stream {
     void resume(Verified<? extends ReplicaMessage> newest) {
         if (!(newest.message() instanceof MinPast)) {
             goTo(MinMessages.viewOf(newest.message()), true);
-            joinedAfter = SequenceNumber.ZERO;
+            settled = SequenceNumber.ZERO;
             note(newest.message(), newest.ui().place(), Optional.empty());
         }
     }

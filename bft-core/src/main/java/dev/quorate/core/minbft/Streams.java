@@ -37,9 +37,7 @@ final class Streams {
         void onWrong(Verified<? extends ReplicaMessage> message);
     }
 
-    /** While this replica is behind, a stream may hold so many times {@code windowBytes}. A correct primary sends less. */
-    private static final long MOST_WHILE_BEHIND = 4;
-    /** The same for votes, in windows: twice the number at which a replica suspects the primary. */
+    /** While this replica is behind, a stream may hold so many windows of votes: twice as many as make a primary suspect. */
     private static final long MOST_VOTES_WHILE_BEHIND = 16;
 
     private final ReplicaParts parts;
@@ -49,6 +47,9 @@ final class Streams {
     private final List<Stream> streams = new ArrayList<>();
     /** Where the streams start; null until this replica has a state of this epoch. */
     private Starts starts;
+
+    /** PREPAREs up to this position are kept without their batches. */
+    private SequenceNumber batchesAfter = SequenceNumber.ZERO;
 
     private Optional<Verified<? extends ReplicaMessage>> newestOwn = Optional.empty();
     private boolean draining;
@@ -122,16 +123,28 @@ final class Streams {
     void accept(Verified<? extends ReplicaMessage> message) {
         Stream stream = of(message.message().replica());
         long place = message.ui().place();
-        if (recovering ? stream.offerStored(place, message) : stream.offer(place, message)) {
+        if (!recovering && lacksBatch(message.message())) {
+            parts.effects.reject(RejectionReason.UNEXPECTED, message);
+        } else if (recovering
+                ? stream.offerStored(place, message)
+                : stream.offer(place, withoutBatch(message, batchesAfter))) {
             drain();
         } else {
             refuse(stream.at(message.ui().place()), message);
         }
     }
 
+    /** Where the batch is still needed, a PREPARE without it must not take the place of the whole one. */
+    private boolean lacksBatch(ReplicaMessage message) {
+        return message instanceof MinPrepare prepare
+                && prepare.batch().isEmpty()
+                && prepare.sequenceNumber().isAfter(batchesAfter);
+    }
+
     /** The message with that counter is known already, or forgotten. */
     private void refuse(Optional<Verified<? extends ReplicaMessage>> first, Verified<? extends ReplicaMessage> second) {
-        if (first.isEmpty() || first.get().message().equals(second.message())) {
+        if (first.isEmpty()
+                || first.get().signed().message().equals(second.signed().message())) {
             parts.effects.reject(RejectionReason.DUPLICATE, second);
             return;
         }
@@ -202,8 +215,7 @@ final class Streams {
     private boolean mustCatchUp(Stream stream) {
         return stream != own()
                 && !parts.hasScheduledStable()
-                && (stream.proposalBytes() > MOST_WHILE_BEHIND * parts.limits.get(Limit.WINDOW_BYTES)
-                        || stream.log.size() > MOST_VOTES_WHILE_BEHIND * parts.window.length());
+                && stream.log.size() > MOST_VOTES_WHILE_BEHIND * parts.window.length();
     }
 
     /**
@@ -245,6 +257,32 @@ final class Streams {
                 .map(Verified::message)
                 .filter(message -> isInReach(message) && lacksBeginning(stream, message))
                 .isPresent();
+    }
+
+    // --- memory
+
+    /** Drops the batches up to the last checkpoint at or below {@code done}. A PREPARE's header is enough to fill its counter. */
+    void dropBatches(SequenceNumber done) {
+        long checkpoint = done.value() - done.value() % parts.limits.get(Limit.CHECKPOINT_INTERVAL);
+        if (checkpoint > batchesAfter.value()) {
+            batchesAfter = new SequenceNumber(checkpoint);
+            streams.forEach(stream -> stream.shrink(said -> withoutBatch(said, batchesAfter)));
+        }
+    }
+
+    /** The header, if this is a PREPARE at or below {@code upTo}; otherwise the message itself. */
+    private Verified<? extends ReplicaMessage> withoutBatch(
+            Verified<? extends ReplicaMessage> said, SequenceNumber upTo) {
+        boolean isDone = said.message() instanceof MinPrepare prepare
+                && !prepare.sequenceNumber().isAfter(upTo);
+        return isDone && !said.envelope().body().isEmpty() ? parts.sealer.quote(said.signed()) : said;
+    }
+
+    /** A status interval has passed. */
+    void onTick() {
+        if (!parts.synchronizer.isActive()) {
+            streams.forEach(stream -> stream.room.grow());
+        }
     }
 
     // --- where they begin
@@ -300,12 +338,16 @@ final class Streams {
 
     // --- the store
 
-    /** Keeps a message for a restart: for two windows, and for as long as it is needed by {@link #persistAgain}. */
+    /** Keeps a message for a restart: a batch until it is stable, all else for two windows. See {@link #persistAgain}. */
     private void persist(Verified<? extends ReplicaMessage> message) {
         SequenceNumber low = parts.window.low();
         // What is needed for long is not to be stored again and again.
         long lag = starts == null ? 0 : low.value() - starts.after().value();
         SequenceNumber neededUpTo = low.plus(Math.max(2L * parts.window.length(), lag));
+        if (message.message() instanceof MinPrepare prepare
+                && !message.envelope().body().isEmpty()) {
+            neededUpTo = prepare.sequenceNumber().isAfter(low) ? prepare.sequenceNumber() : low;
+        }
         parts.effects.add(new Effect.Persist(neededUpTo, message.frame()));
         if (!recovering) {
             of(message.message().replica()).keptUpTo.put(message.ui().place(), neededUpTo);
@@ -317,7 +359,7 @@ final class Streams {
                 .keptUpTo
                 .getOrDefault(message.ui().place(), SequenceNumber.ZERO);
         if (parts.window.low().isAfter(upTo)) {
-            persist(message);
+            persist(withoutBatch(message, parts.window.low()));
         }
     }
 

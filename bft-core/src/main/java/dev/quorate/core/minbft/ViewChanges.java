@@ -153,7 +153,7 @@ final class ViewChanges {
     /**
      * Whether this replica could propose again every batch for which another one has voted. It holds the batches for which
      * correct replicas voted, or can fetch them. But a faulty primary may have proposed a batch that only it has, or one with a
-     * time in the future.
+     * time in the future. And the others must be able to read its stream, or they could not accept the NEW-VIEW.
      */
     private boolean isUsable(Stream stream) {
         boolean canPropose = true;
@@ -166,7 +166,7 @@ final class ViewChanges {
             canPropose &= batch.filter(held -> !parts.readings.isInFuture(held.values()))
                     .isPresent();
         }
-        return rules.mayName(canPropose);
+        return rules.mayName(canPropose) && (stream == streams.own() || !stream.room.isOverfull());
     }
 
     private Optional<Batch> batch(SequenceNumber at, Digest digest) {

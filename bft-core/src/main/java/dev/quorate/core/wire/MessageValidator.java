@@ -368,8 +368,11 @@ public final class MessageValidator {
         return header.with(batch(header.digest(), body, false));
     }
 
+    /** Replicas keep and pass on only the header once a stable checkpoint covers the batch. */
     private MinPrepare withBatch(MinPrepare header, Bytes body) throws RejectedException {
-        return header.with(batch(header.digest(), body, false));
+        boolean isLeftOut =
+                body.isEmpty() && !header.digest().equals(Batches.nullBatch().digest());
+        return isLeftOut ? header : header.with(batch(header.digest(), body, false));
     }
 
     /**

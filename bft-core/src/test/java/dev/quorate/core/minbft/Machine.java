@@ -58,6 +58,9 @@ final class Machine {
     private final Deque<Event> held = new ArrayDeque<>();
     private int lives;
 
+    /** What its service answers to every operation. */
+    Bytes result = Bytes.EMPTY;
+
     final List<String> executed = new ArrayList<>();
     final List<Notice> notices = new ArrayList<>();
     /** What it has sent, to one or to all. */
@@ -91,6 +94,10 @@ final class Machine {
     /** How many records there are in its store. */
     int records() {
         return records.size();
+    }
+
+    long storedBytes() {
+        return records.stream().mapToLong(record -> record.record().length()).sum();
     }
 
     // --- its lives
@@ -241,7 +248,7 @@ final class Machine {
             executed.addAll(operations);
             done(new Event.Executed(
                     execute.sequenceNumber(),
-                    operations.stream().map(o -> Result.ok(Bytes.EMPTY)).toList()));
+                    operations.stream().map(o -> Result.ok(result)).toList()));
         } else if (effect instanceof Effect.TakeSnapshot snapshot) {
             Bytes state = Bytes.wrap(String.join(",", executed).getBytes(StandardCharsets.UTF_8));
             done(new Event.SnapshotTaken(snapshot.sequenceNumber(), TestImages.of(snapshot.bookkeeping(), state)));

@@ -169,7 +169,7 @@ final class StreamTest extends History {
             stream.advance(false, Optional.empty());
             kept++;
         }
-        assertThat(kept).isBetween(16, 24);
+        assertThat(kept).isEqualTo(16);
 
         stream.startFrom(new StreamPosition(2, Optional.empty()), SequenceNumber.ZERO, View.ZERO);
         assertThat(stream.hasRoomFor(large, false, Optional.empty()))

@@ -45,7 +45,9 @@
  * F23 | impossible: new USIGs are part of the configuration, and a replica without its log learns that from the others
  * F24 | impossible: a vote names no NEW-VIEW, and f+1 signatures show how its view began
  * F25 | impossible: for the same reason
- * F26 | open: two faulty replicas of five can each fill their stream for another correct one, and then no view begins
+ * F26 | MemoryTest#x4APrimaryDoesNotNameAStreamThatOthersHaveNoRoomFor
+ *     | MemoryTest#x4AFullStreamIsReadInTheEndIfAViewNeedsIt
+ *     | MemoryTest#x4ASettledVoteInAViewThatNeverBeganBlocksNobody
  * F27 | StreamTest#ofWhatComesFromTheStoreNothingIsDropped
  * F28 | OrderingTest#o1WhatTheOthersHaveCommittedIsVotedForWhateverItsTime
  * F29 | OpenUsigTest#aNewUsigThatTheNextEpochDoesNotKnowIsRenewedAgain

@@ -71,8 +71,11 @@ public final class ConsistentWordChecker implements Checker {
         Word word = words.computeIfAbsent(
                 new Speaker(said.replica(), said.message().envelope().membershipEpoch()), speaker -> new Word());
         if (message.type().proof() == Proof.UI) {
-            Optional<Violation> twice =
-                    once(said, word, new Topic("counter", 0, said.message().ui().place()), said.message());
+            Optional<Violation> twice = once(
+                    said,
+                    word,
+                    new Topic("counter", 0, said.message().ui().place()),
+                    said.message().signed());
             if (twice.isPresent()) {
                 return twice;
             }

@@ -36,7 +36,7 @@ public final class PositionLog<S> {
     }
 
     /** The last position that is not kept any more. */
-    private SequenceNumber floor() {
+    public SequenceNumber floor() {
         long unexecuted = Math.min(window.low().value(), execution.scheduled().value());
         return new SequenceNumber(Math.max(unexecuted, window.low().value() - window.length()));
     }

@@ -16,7 +16,6 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -56,7 +55,6 @@ public final class Proposer {
     private Function<SequenceNumber, Optional<Batch>> fixed = at -> Optional.empty();
 
     private Predicate<SequenceNumber> isReady = at -> true;
-    private BooleanSupplier isRoomy = () -> true;
 
     /**
      * @param predicts whether the service predicts
@@ -79,13 +77,10 @@ public final class Proposer {
      *
      * @param what that is, at each position
      * @param whether it is there, so that this replica may propose at a position
-     * @param room whether there is room for requests at all
      */
-    public void set(
-            Function<SequenceNumber, Optional<Batch>> what, Predicate<SequenceNumber> whether, BooleanSupplier room) {
+    public void set(Function<SequenceNumber, Optional<Batch>> what, Predicate<SequenceNumber> whether) {
         fixed = what;
         isReady = whether;
-        isRoomy = room;
     }
 
     /** A new view has begun with proposals up to {@code last}, or another state was installed. */
@@ -175,7 +170,7 @@ public final class Proposer {
     }
 
     private boolean hasRoom() {
-        return isRoomy.getAsBoolean() && proposed.hasRoom(parts.view(), lastProposed.next());
+        return proposed.hasRoom(parts.view(), lastProposed.next());
     }
 
     private boolean mayPropose(int depth) {
