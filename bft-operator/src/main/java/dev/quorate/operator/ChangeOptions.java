@@ -178,6 +178,21 @@ final class ChangeOptions {
             throw CliException.mistake("the cluster has this configuration already; nothing has been changed");
         }
         lines.forEach(spec.commandLine().getOut()::println);
+        if (toleratesFewerMeanwhile(inForce, next)) {
+            spec.commandLine()
+                    .getOut()
+                    .println(
+                            "until the others have the state, a replica that leaves counts as faulty; if it works, it is"
+                                    + " safer to add its successor first, and then to remove it");
+        }
+    }
+
+    /** Whether the quorum that ends the epoch might consist only of replicas that leave or are faulty. See docs/epochs.md. */
+    private static boolean toleratesFewerMeanwhile(ClusterConfig inForce, ClusterConfig next) {
+        long leaving = inForce.replicas().stream()
+                .filter(replica -> next.replicaNumbered(replica.number()).isEmpty())
+                .count();
+        return leaving + Math.min(inForce.f(), next.f()) >= inForce.protocol().quorum(inForce.n());
     }
 
     /** The new configuration must not need a replica that does not work now, or has to get the state first. */

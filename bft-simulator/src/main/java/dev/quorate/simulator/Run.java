@@ -171,7 +171,9 @@ final class Run {
     }
 
     private void complain(Supplier<String> what) {
-        Optional<String> excuse = excuse();
+        Optional<String> excuse = cluster.hasLostState()
+                ? Optional.of("only faulty and removed replicas had the last state of an epoch")
+                : excuse();
         if (excuse.isPresent()) {
             world.coverage().count("liveness not demanded: " + excuse.get());
         } else {

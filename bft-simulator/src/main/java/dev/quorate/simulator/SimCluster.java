@@ -66,6 +66,11 @@ final class SimCluster implements Operator.Machines {
     /** Only in runs in which the configuration changes. */
     private Optional<Operator> operator = Optional.empty();
 
+    private ClusterConfig inForce;
+
+    /** Whether the replicas that left with the last change, together with the faulty ones, were a quorum. */
+    private boolean mayLoseState;
+
     /** @param reads which operations of correct clients need not be ordered */
     SimCluster(
             World world,
@@ -77,6 +82,7 @@ final class SimCluster implements Operator.Machines {
         this.world = world;
         this.keyring = keyring;
         this.plan = plan;
+        this.inForce = world.members().config();
         this.generator = generator;
         this.reads = reads;
         this.faultyGenerator = plan.hasLargeRequests() ? large(faultyGenerator) : faultyGenerator;
@@ -141,13 +147,27 @@ final class SimCluster implements Operator.Machines {
     /** Whether not more replicas are faulty than the cluster tolerates with that configuration, and somebody asks for something. */
     @Override
     public boolean tolerate(ClusterConfig next) {
-        List<Peer> members = new Places(next).all();
-        return plan.faulty().stream()
-                                .filter(faulty -> members.contains(new Peer.OfReplica(faulty.id())))
-                                .count()
-                        <= next.f()
+        return faultyAmong(new Places(next).all()) <= next.f()
                 && isAdmitted(next, operator.orElseThrow().id())
                 && activeClients.stream().anyMatch(client -> isAdmitted(next, client.id()));
+    }
+
+    private long faultyAmong(List<Peer> members) {
+        return plan.faulty().stream()
+                .filter(faulty -> members.contains(new Peer.OfReplica(faulty.id())))
+                .count();
+    }
+
+    /**
+     * Whether the last change has exceeded the fault model, and no correct replica has the state with which the epoch begins.
+     * See docs/epochs.md.
+     */
+    boolean hasLostState() {
+        return mayLoseState
+                && correctReplicas().stream()
+                        .allMatch(replica -> replica.status()
+                                .filter(status -> inForce.epoch().begin().isAfter(status.executed()))
+                                .isPresent());
     }
 
     private static boolean isAdmitted(ClusterConfig config, ClientId id) {
@@ -156,6 +176,13 @@ final class SimCluster implements Operator.Machines {
 
     @Override
     public void enter(ClusterConfig config) {
+        if (!config.epoch().equals(inForce.epoch())) {
+            List<Peer> staying = new ArrayList<>(new Places(inForce).all());
+            staying.retainAll(new Places(config).all());
+            mayLoseState = inForce.n() - staying.size() + faultyAmong(staying)
+                    >= inForce.protocol().quorum(inForce.n());
+            inForce = config;
+        }
         activeClients.removeIf(client -> !isAdmitted(config, client.id()));
     }
 
