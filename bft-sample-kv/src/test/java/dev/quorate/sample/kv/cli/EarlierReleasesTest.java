@@ -59,7 +59,8 @@ class EarlierReleasesTest {
                 "4e7a5d6-minbft-long",
                 "4e7a5d6-minbft-rejoined",
                 "5c8be03-pbft",
-                "5c8be03-minbft"
+                "5c8be03-minbft",
+                "e8522c4-minbft"
             })
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
         ClusterFolder folder = unpack(release);
