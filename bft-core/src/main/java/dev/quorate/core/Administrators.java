@@ -12,7 +12,7 @@ import java.util.List;
  */
 public record Administrators(int threshold, List<PublicKey> keys) {
     static final int MAX_KEYS = 1000;
-    /** Nobody in particular: then the replicas' own keys count, and a certificate quorum of them has to sign. */
+    /** No administrators: a certificate quorum of the replicas' own keys has to sign a change. */
     public static final Administrators NONE = new Administrators(0, List.of());
 
     public Administrators {

@@ -17,8 +17,8 @@ public interface BftClient extends AutoCloseable {
      *
      * <p>The future completes with the result that at least one correct replica vouches for, or exceptionally with an
      * {@link InvocationException}: at the latest after {@code clientTimeoutMillis}, and at once, with
-     * {@link InvocationException.Reason#OVERLOADED}, if 64 times {@code requestsPerSession} operations wait already. It
-     * completes on a thread of the client, which has to be given back soon.
+     * {@link InvocationException.Reason#OVERLOADED}, if 64 times {@code requestsPerSession} operations are already
+     * waiting. It completes on a thread of the client, so callbacks have to return quickly.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long
@@ -38,14 +38,14 @@ public interface BftClient extends AutoCloseable {
     CompletableFuture<byte[]> read(byte[] operation);
 
     /**
-     * Asks every replica where it stands. What one says about itself proves nothing. The future of one that does not
+     * Asks every replica for its status. A replica's own report proves nothing. The future of a replica that does not
      * answer within two seconds completes with {@link InvocationException.Reason#TIMEOUT}.
      */
     Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect();
 
     /**
-     * The replicas that answered this client something else than what enough others vouch for, within the last hour. They
-     * are faulty, or their service is not deterministic. This client's log names them, too.
+     * The replicas whose reply to this client differed from the result that enough others vouch for, within the last
+     * hour. They are faulty, or their service is not deterministic. This client's log names them, too.
      */
     default List<ReplicaId> contradicted() {
         return List.of();
@@ -53,15 +53,15 @@ public interface BftClient extends AutoCloseable {
 
     /** The configuration in force, as far as this client knows: it follows changes by itself. */
     default ClusterConfig cluster() {
-        throw new UnsupportedOperationException("this runtime does not say");
+        throw new UnsupportedOperationException("this runtime does not expose the configuration");
     }
 
     /** Has the cluster change its configuration: see {@link ClusterAdmin#change(SignedChange)}. */
     default CompletableFuture<ClusterConfig> change(SignedChange change) {
-        throw new UnsupportedOperationException("this runtime changes no configurations");
+        throw new UnsupportedOperationException("this runtime cannot change the configuration");
     }
 
-    /** Ends the session; what has not completed completes with {@link InvocationException.Reason#CLOSED}. */
+    /** Ends the session; pending operations complete with {@link InvocationException.Reason#CLOSED}. */
     @Override
     void close();
 

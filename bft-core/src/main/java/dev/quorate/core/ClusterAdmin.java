@@ -28,7 +28,7 @@ public final class ClusterAdmin implements AutoCloseable {
     /**
      * Connects as a client.
      *
-     * @param client the key of any client of the cluster: it carries the changes, and has no other part in them
+     * @param client the key of any client of the cluster: it only submits the changes
      * @param administrators the keys that sign them: as many as {@link SignedChange#needed} says. In a cluster without
      *     administrators these are keys of replicas
      * @throws ConfigException if the client's key is not one of the cluster's clients
@@ -37,7 +37,7 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterAdmin(BftClient.connect(cluster, client), administrators);
     }
 
-    /** The configuration in force, as far as this side knows: to make the next change of, or to write into a file. */
+    /** The configuration in force, as far as this client knows. Base the next change on it, or write it to a file. */
     public ClusterConfig cluster() {
         return client.cluster();
     }
@@ -45,11 +45,11 @@ public final class ClusterAdmin implements AutoCloseable {
     /**
      * Changes the cluster. Completes with the new configuration once it is in force.
      *
-     * <p>It completes exceptionally with an {@link InvocationException}: with {@link InvocationException.Reason#REFUSED} if
-     * the replicas refuse the change, and the message says why; with {@link InvocationException.Reason#TIMEOUT} if it is not
-     * in force in time, though it may come into force yet.
+     * <p>It completes exceptionally with an {@link InvocationException}: with
+     * {@link InvocationException.Reason#REFUSED} if the replicas refuse the change, and the message says why; with
+     * {@link InvocationException.Reason#TIMEOUT} if it is not in force in time, though it may still take effect later.
      *
-     * @throws IllegalArgumentException if there can be no such configuration; the message says why
+     * @throws IllegalArgumentException if the resulting configuration is invalid; the message says why
      * @throws ConfigException if one of the keys is not an administrator's
      */
     public CompletableFuture<ClusterConfig> change(ClusterChange change) {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the next configuration of a cluster differs in. Any number of changes go together. Nothing is sent by this: see
+ * Describes how a cluster's next configuration differs. Changes can be combined. This class sends nothing: see
  * {@link ClusterAdmin#change}. Not thread-safe; each method returns this object.
  *
  * <p>Replicas have the ids that they have in the configuration in force. In the next one those that stay keep their order,
@@ -51,24 +51,24 @@ public final class ClusterChange {
         });
     }
 
-    /** A change of the configuration in force, which differs in nothing yet. */
+    /** Starts an empty change to the configuration in force. */
     public static ClusterChange of(ClusterConfig inForce) {
         return new ClusterChange(inForce);
     }
 
-    /** The configuration that this is a change of. */
+    /** The configuration that this change is based on. */
     public ClusterConfig inForce() {
         return inForce;
     }
 
     // --- replicas
 
-    /** A replica that was never part of the cluster. Start it once the change is in force. */
+    /** Adds a replica that was never part of the cluster. Start it once the change is in force. */
     public ClusterChange addReplica(String host, int port, PublicKey key) {
         return addReplica(nextNumber(), host, port, key);
     }
 
-    /** The same with a number of one's own: see {@link ReplicaInfo#number}. */
+    /** The same with an explicit number: see {@link ReplicaInfo#number}. */
     public ClusterChange addReplica(int number, String host, int port, PublicKey key) {
         added.add(new ReplicaInfo(new ReplicaId(0), host, port, key, number));
         return this;
@@ -91,12 +91,12 @@ public final class ClusterChange {
         return this;
     }
 
-    /** Another replica, with an empty store, takes the place of one. */
+    /** Replaces a replica with a new one that has an empty store. */
     public ClusterChange replaceReplica(ReplicaId id, String host, int port, PublicKey key) {
         return replaceReplica(id, nextNumber(), host, port, key);
     }
 
-    /** The same with a number of one's own: see {@link ReplicaInfo#number}. */
+    /** The same with an explicit number: see {@link ReplicaInfo#number}. */
     public ClusterChange replaceReplica(ReplicaId id, int number, String host, int port, PublicKey key) {
         find(id);
         replicas.put(id, new ReplicaInfo(id, host, port, key, number));
@@ -110,7 +110,10 @@ public final class ClusterChange {
         return this;
     }
 
-    /** The replica gets another key. It needs the private one by then: see {@link ReplicaFiles#nextIdentities}. */
+    /**
+     * The replica gets another key. It needs the private key by the time the change takes effect: see
+     * {@link ReplicaFiles#nextIdentities}.
+     */
     public ClusterChange replicaKey(ReplicaId id, PublicKey key) {
         ReplicaInfo before = find(id);
         replicas.put(id, new ReplicaInfo(id, before.host(), before.port(), key, before.number()));
@@ -124,7 +127,7 @@ public final class ClusterChange {
 
     // --- protocol
 
-    /** The cluster goes on with PBFT. */
+    /** Switches the cluster to PBFT. */
     public ClusterChange toPbft() {
         protocol = Protocol.PBFT;
         usigs.clear();
@@ -132,11 +135,11 @@ public final class ClusterChange {
     }
 
     /**
-     * The cluster goes on with MinBFT. Each replica needs a trusted counter that was never used, and its {@linkplain
-     * Replica.Builder#usig directory}: see {@link #usig}.
+     * Switches the cluster to MinBFT. Each replica needs a trusted counter that was never used, and its
+     * {@linkplain Replica.Builder#usig directory}: see {@link #usig}.
      *
      * @param provider the name of the {@link dev.quorate.usig.UsigProvider} that all replicas use
-     * @param settings what that provider is told
+     * @param settings the provider's settings
      */
     public ClusterChange toMinBft(String provider, Map<String, String> settings) {
         protocol = Protocol.MINBFT;
@@ -146,7 +149,7 @@ public final class ClusterChange {
         return this;
     }
 
-    /** The trusted counter of the replica with that number, for MinBFT: one that was never used. */
+    /** Sets the MinBFT trusted counter of the replica with that number. The counter must never have been used. */
     public ClusterChange usig(int number, UsigIdentity identity) {
         usigs.put(number, identity);
         return this;
@@ -170,7 +173,7 @@ public final class ClusterChange {
         return this;
     }
 
-    /** The client gets another key: what uses the old one is refused from now on. */
+    /** The client gets another key: requests that use the old key are refused from now on. */
     public ClusterChange clientKey(ClientId id, PublicKey key) {
         if (clients.replace(id, new ClientInfo(id, key)) == null) {
             throw new IllegalArgumentException("the cluster has no " + id);
@@ -190,7 +193,7 @@ public final class ClusterChange {
         return this;
     }
 
-    /** So many of these have to sign the changes after this one. */
+    /** Sets the administrators: {@code threshold} of these keys have to sign each later change. */
     public ClusterChange administrators(int threshold, List<PublicKey> keys) {
         administrators = new Administrators(threshold, keys);
         return this;
@@ -201,7 +204,7 @@ public final class ClusterChange {
     /**
      * The next configuration.
      *
-     * @throws IllegalArgumentException if there can be no such configuration, or none after the one in force; the message
+     * @throws IllegalArgumentException if the configuration is invalid, or cannot follow the one in force; the message
      *     says why
      */
     public ClusterConfig next() {

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What all replicas and clients of one cluster have to agree on: members, keys, protocol, limits. Immutable; checked
- * when it is made, so that whoever holds one holds a valid one.
+ * What all replicas and clients of one cluster have to agree on: members, keys, protocol, limits. Immutable; validated
+ * on construction, so every instance is valid.
  *
  * @param clusterId {@value #CLUSTER_ID_BYTES} random bytes, part of everything that is signed
  * @param protocol how requests are ordered
@@ -28,10 +28,10 @@ import java.util.regex.Pattern;
  * @param limits see {@link Limit}
  * @param fastReads whether {@link BftClient#read} may read without ordering. Ordered operations then wait for more
  *     replies, so that what was acknowledged is seen by every later read
- * @param usig the replicas' trusted counters, for MinBFT only. A file always has them there; only simulated clusters,
- *     which bring counters of their own, do without
+ * @param usig the replicas' trusted counters, for MinBFT only. A MinBFT configuration file always lists them; only
+ *     simulated clusters, which bring counters of their own, do without
  * @param administrators who may change the configuration of the running cluster
- * @param epoch how often that has happened, and with which state the cluster went on
+ * @param epoch how often the configuration has changed, and the state from which the cluster continued
  */
 public record ClusterConfig(
         Bytes clusterId,
@@ -61,8 +61,8 @@ public record ClusterConfig(
      *
      * @param host a name or an address
      * @param port where it listens, for replicas and clients alike
-     * @param number tells it from the others for as long as it is a member, whatever its id, address and key are. Its store
-     *     and its files go by it
+     * @param number identifies the replica for as long as it is a member, whatever its id, address and key are. Its
+     *     store and its files are identified by this number
      */
     public record ReplicaInfo(ReplicaId id, String host, int port, PublicKey key, int number) {
         /** A replica of a new cluster. */
@@ -283,7 +283,7 @@ public record ClusterConfig(
         return sizes().newView();
     }
 
-    /** The same cluster with other limits: for a client of its own patience, or before the cluster is begun. */
+    /** The same cluster with other limits: for a client with its own timeouts, or before the cluster first starts. */
     public ClusterConfig withLimits(Limits other) {
         return other.equals(limits)
                 ? this
@@ -300,7 +300,7 @@ public record ClusterConfig(
                         epoch);
     }
 
-    /** The same cluster with these administrators: before it is begun. Later, see {@link ClusterChange}. */
+    /** The same cluster with these administrators, for use before it first starts. Later, see {@link ClusterChange}. */
     public ClusterConfig withAdministrators(Administrators others) {
         return new ClusterConfig(
                 clusterId, protocol, signatureScheme, replicas, clients, limits, fastReads, usig, others, epoch);
@@ -361,7 +361,7 @@ public record ClusterConfig(
         return Optional.of(new UsigConfig(usig.get().provider(), usig.get().settings(), newest));
     }
 
-    /** The replica with that number; empty if it is no member. */
+    /** The replica with that number; empty if it is not a member. */
     public Optional<ReplicaInfo> replicaNumbered(int number) {
         return replicas.stream().filter(replica -> replica.number() == number).findFirst();
     }

@@ -31,8 +31,9 @@ import java.util.function.Consumer;
  * BftClient client = folder.connect(0);
  * }</pre>
  *
- * <p>{@link #create} and {@code kv init} make one with the keys of all. Each machine then gets {@code cluster.yaml} and, for replica
- * N, {@code replica-N.key}, {@code replica-N.new} and {@code usig-N} if it is there; for client N, {@code client-N.key}.
+ * <p>{@link #create} and {@code kv init} create a folder with all members' keys. Each machine then gets
+ * {@code cluster.yaml} and, for replica N, {@code replica-N.key}, {@code replica-N.new} and {@code usig-N} if it is
+ * there; for client N, {@code client-N.key}.
  *
  * <p>If the running cluster is changed, its replicas keep their folders up to date. N stays the same: it is a replica's {@linkplain
  * ReplicaInfo#number number}, not its id.
@@ -44,10 +45,10 @@ public record ClusterFolder(Path path) {
         """;
 
     /**
-     * What a new cluster is like.
+     * The options for a new cluster.
      *
      * @param usig the provider of the trusted counters; only for MinBFT
-     * @param usigSettings what that provider is told
+     * @param usigSettings the provider's settings
      * @param signatures the name of the {@link SignatureScheme} that everybody uses
      */
     public record Choices(
@@ -57,7 +58,7 @@ public record ClusterFolder(Path path) {
             String usig,
             Map<String, String> usigSettings,
             String signatures) {
-        /** With the usual signatures. */
+        /** Uses the default signature scheme. */
         public Choices(
                 Protocol protocol, Limits limits, boolean fastReads, String usig, Map<String, String> usigSettings) {
             this(protocol, limits, fastReads, usig, usigSettings, SignatureScheme.DEFAULT);
@@ -78,7 +79,7 @@ public record ClusterFolder(Path path) {
             return new Choices(protocol, limits, fastReads, usig, usigSettings, scheme);
         }
 
-        /** The usual ones for a protocol. */
+        /** The default choices for a protocol. */
         public static Choices of(Protocol protocol) {
             return new Choices(protocol, Limits.defaults(), false, "ed25519", Map.of("counter", "log"));
         }
@@ -87,7 +88,7 @@ public record ClusterFolder(Path path) {
     /**
      * Gives a cluster administrators, before it is started for the first time.
      *
-     * @param keys for how many of them to make keys
+     * @param keys how many administrator keys to create
      * @param threshold how many have to sign a change
      */
     public void addAdministrators(int keys, int threshold) throws IOException {
@@ -96,7 +97,7 @@ public record ClusterFolder(Path path) {
                 config().withAdministrators(newAdministrators(keys, threshold)).toYaml());
     }
 
-    /** Makes keys, which are of use once the configuration names them. */
+    /** Creates administrator keys. They take effect once the configuration lists them. */
     public Administrators newAdministrators(int keys, int threshold) throws IOException {
         String scheme = config().signatureScheme();
         List<PublicKey> made = new ArrayList<>();
@@ -203,7 +204,7 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * The same with more that a replica can be told, such as a listener.
+     * The same with further builder options, such as a listener.
      *
      * @param more may change anything before the start
      */
@@ -241,7 +242,7 @@ public record ClusterFolder(Path path) {
         return identity(cluster, replicaKey(id), replica(cluster, id).key());
     }
 
-    /** The replica with that number. Throws a {@link ConfigException} that names those that there are. */
+    /** The replica with that number. Throws a {@link ConfigException} that lists the valid numbers if there is none. */
     public static ReplicaInfo replica(ClusterConfig cluster, int id) {
         return cluster.replicaNumbered(id).orElseThrow(() -> {
             List<String> numbers = cluster.replicas().stream()
@@ -282,7 +283,7 @@ public record ClusterFolder(Path path) {
         return new FolderFiles(this, id);
     }
 
-    /** Writes the configuration that is in force, and puts the keys in place that it names. An older one changes nothing. */
+    /** Writes the configuration in force, and activates the keys it lists. An older configuration changes nothing. */
     public void keep(ClusterConfig inForce) throws IOException {
         FolderFiles.write(this, inForce, "new");
         for (ReplicaInfo replica : inForce.replicas()) {
@@ -293,7 +294,7 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    /** Makes a key for a cluster with the usual signatures. */
+    /** Creates a key for a cluster that uses the default signature scheme. */
     public static PublicKey newKey(Path file) throws IOException {
         return newKey(file, SignatureScheme.DEFAULT);
     }
@@ -310,7 +311,7 @@ public record ClusterFolder(Path path) {
         return publicKey(scheme, key);
     }
 
-    /** Says that a replica that is to be added was never started. */
+    /** Marks a replica that is about to be added as never started. */
     public void neverStarted(int id) throws IOException {
         Files.writeString(firstStart(id), FIRST_START);
     }
@@ -331,7 +332,7 @@ public record ClusterFolder(Path path) {
         return found;
     }
 
-    /** Where a member finds the key that takes the place of that in {@code file} when the cluster knows it. */
+    /** The path of a member's next key, which replaces the key in {@code file} once the cluster has accepted it. */
     public static Path next(Path file) {
         return file.resolveSibling(file.getFileName() + ".next");
     }
@@ -344,7 +345,7 @@ public record ClusterFolder(Path path) {
         return path.resolve("replica-" + id + ".key");
     }
 
-    /** There until a replica has been started for the first time. */
+    /** A marker file that exists until the replica's first start. */
     public Path firstStart(int id) {
         return path.resolve("replica-" + id + ".new");
     }
@@ -354,7 +355,7 @@ public record ClusterFolder(Path path) {
         return path.resolve("store-" + id);
     }
 
-    /** Where a replica's trusted counter is; there only for MinBFT. */
+    /** The directory of a replica's trusted counter; exists only for MinBFT. */
     public Path usigDirectory(int id) {
         return path.resolve("usig-" + id);
     }

@@ -3,12 +3,12 @@ package dev.quorate.core;
 import dev.quorate.crypto.Digest;
 
 /**
- * A stretch of a cluster's life in which its configuration does not change, and nobody forgets what it said. Each epoch begins
+ * A period in which a cluster's configuration does not change and no replica forgets what it sent. Each epoch begins
  * with the state in which the one before ended.
  *
  * @param number how often administrators have changed the configuration
- * @param renewals how often the cluster went on with the same one since, because a replica had forgotten what it said: see
- *     {@link Renewal}
+ * @param renewals how often the cluster has since renewed that configuration, because a replica had forgotten what it
+ *     sent: see {@link Renewal}
  * @param begin the position of the last batch before it; 0 for the first epoch, and for one that is only planned
  * @param state the root of the state there: what CHECKPOINTs vouched for. Zeros where {@code begin} is 0
  */
@@ -38,12 +38,12 @@ public record Epoch(long number, long renewals, SequenceNumber begin, Digest sta
         return number == 0 && renewals == 0;
     }
 
-    /** Whether it is known with which state it begins. */
+    /** Whether the epoch's initial state is known. */
     public boolean hasBegun() {
         return isFirst() || begin.isAfter(SequenceNumber.ZERO);
     }
 
-    /** Both numbers in one, as messages have them: the number of the epoch, if nobody ever forgot anything in it. */
+    /** Both numbers packed into one, as messages carry them. Equals the epoch's number if there was no renewal. */
     public long code() {
         return renewals << HALF | number;
     }
@@ -53,7 +53,7 @@ public record Epoch(long number, long renewals, SequenceNumber begin, Digest sta
         return Long.compareUnsigned(Long.rotateLeft(code, HALF), Long.rotateLeft(other, HALF)) < 0;
     }
 
-    /** Whether both are of one configuration, but for the replicas' trusted counters. */
+    /** Whether both codes belong to the same configuration, apart from the replicas' trusted counters. */
     public static boolean haveSameNumber(long code, long other) {
         return (int) code == (int) other;
     }

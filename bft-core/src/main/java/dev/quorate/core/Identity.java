@@ -8,22 +8,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Who a replica or a client is: its private key. Which id belongs to it is in the {@link ClusterConfig}.
+ * The private key of a replica or a client. The matching id is in the {@link ClusterConfig}.
  *
- * @param key the secret; printing it shows nothing of it
+ * @param key the secret; never shown when printed
  */
 public record Identity(PrivateKey key) {
     /**
      * Reads a PEM file.
      *
-     * @throws ConfigException if there is no such file, or it holds no usable key, or others than its owner may read it
+     * @throws ConfigException if there is no such file, or it holds no usable key, or anyone but its owner may read it
      */
     public static Identity load(Path file) throws IOException {
         if (!PrivateFiles.exists(file)) {
             throw new ConfigException("there is no key file " + file);
         }
         if (KeyFiles.isExposed(file)) {
-            throw new ConfigException(file + " can be read by others than its owner. Run: chmod 600 " + file
+            throw new ConfigException(file + " is readable by other users. Run: chmod 600 " + file
                     + " (if it is a mounted secret, mount it with mode 0440)");
         }
         try {

@@ -8,13 +8,13 @@ public final class InvocationException extends RuntimeException {
 
     /** Why there is no result. */
     public enum Reason {
-        /** The service threw an exception; the operation has been executed as far as that went. */
+        /** The service threw an exception; the operation was executed up to that point. */
         SERVICE_FAILED(true),
         /** The operation has been executed, and its result exceeds {@code maxResultBytes}. */
         RESULT_TOO_LARGE(true),
         /**
-         * The cluster has forgotten this session: {@code sessionsPerClient} others of this client's key have been used
-         * since. The client goes on with a new one.
+         * The cluster has forgotten this session: {@code sessionsPerClient} other sessions with this client's key have
+         * been used since. The client goes on with a new one.
          */
         SESSION_EVICTED(false),
         /** Executed so long ago that the reply is not kept any more. */
@@ -66,7 +66,10 @@ public final class InvocationException extends RuntimeException {
         return reason;
     }
 
-    /** The service's own reason if it refused the operation; otherwise empty. A text is also the exception's message. */
+    /**
+     * The service's own reason if it refused the operation; otherwise empty. A textual reason is also the exception's
+     * message.
+     */
     public byte[] refusal() {
         return refusal.clone();
     }

@@ -2,7 +2,7 @@ package dev.quorate.core;
 
 /**
  * Every limit and period that a cluster's configuration may set: its name there, its default, the values that it may
- * take, and what it bounds. All replicas and clients of a cluster have to use the same.
+ * take, and what it bounds. All replicas and clients of a cluster have to use the same values.
  */
 public enum Limit {
     MAX_OPERATION_BYTES("maxOperationBytes", 1 << 20, 1, 64 << 20, "bytes", "size of one operation"),

@@ -10,10 +10,10 @@ import java.util.Map;
 public final class Limits {
     /** See {@link #catchUpPositions()}. */
     public static final int LEAST_CATCH_UP = 256;
-    /** What a result that is kept counts for, beside its own length, in bytes. */
+    /** The bytes counted for each kept result, in addition to its length. */
     public static final int RESULT_OVERHEAD = 128;
 
-    /** What a request that waits takes up beside its frame, in bytes. */
+    /** The bytes counted for each pending request, in addition to its frame. */
     public static final int REQUEST_OVERHEAD = 512;
 
     /** What a frame has around an operation, at most. */
@@ -49,7 +49,7 @@ public final class Limits {
         return DEFAULTS;
     }
 
-    /** The same limits but for one; throws {@link IllegalArgumentException} if {@code value} is not in its range. */
+    /** A copy with one limit changed; throws {@link IllegalArgumentException} if {@code value} is not in its range. */
     public Limits with(Limit limit, int value) {
         if (value < limit.min() || value > limit.max()) {
             throw new IllegalArgumentException(limit.configName() + " is " + value + ", but has to be from "
@@ -73,7 +73,7 @@ public final class Limits {
     /** A limit that is a period; its unit has to be ms. */
     public Duration period(Limit limit) {
         if (!limit.unit().equals("ms")) {
-            throw new IllegalArgumentException(limit + " is no period");
+            throw new IllegalArgumentException(limit + " is not a period");
         }
         return Duration.ofMillis(get(limit));
     }
@@ -84,8 +84,8 @@ public final class Limits {
     }
 
     /**
-     * The largest message about one batch, one request or one result, in bytes: a full batch and its headers. What view
-     * changes take may be larger: see {@link ClusterConfig#maxMessageBytes()}.
+     * The largest message about one batch, one request or one result, in bytes: a full batch and its headers.
+     * View-change messages may be larger: see {@link ClusterConfig#maxMessageBytes()}.
      */
     public int maxBatchMessageBytes() {
         return batchMessageBytes(Math.max(get(Limit.MAX_OPERATION_BYTES), get(Limit.MAX_RESULT_BYTES)));
@@ -107,16 +107,16 @@ public final class Limits {
     }
 
     /**
-     * How many positions a replica that has fallen behind is told of at once: a window, but with a short one still so
-     * many that it gets on faster than the others do.
+     * How many positions a lagging replica is sent at once: one window, or more if the window is short, so that the
+     * replica advances faster than the others.
      */
     public int catchUpPositions() {
         return Math.max(LEAST_CATCH_UP, get(Limit.WINDOW));
     }
 
     /**
-     * How many bytes of requests of one client may wait at a replica: the next one of each of its sessions always fits, and
-     * up to 16 MiB the others.
+     * How many bytes of one client's requests may wait at a replica. The next request of each session always fits;
+     * further ones fit up to a total of 16 MiB.
      */
     public long pendingBytesPerClient() {
         long next = largestRequest() * get(Limit.SESSIONS_PER_CLIENT);
@@ -138,8 +138,8 @@ public final class Limits {
     }
 
     /**
-     * A window's bytes are shared out among sections of so many positions: a quarter of a window, or less, so that a window has
-     * whole sections, and each ends with a checkpoint.
+     * A window's bytes are shared out among sections of this many positions: a quarter of a window, or less, so that a
+     * window has whole sections, and each ends with a checkpoint.
      */
     public int sectionPositions() {
         int intervals = get(Limit.WINDOW) / get(Limit.CHECKPOINT_INTERVAL);

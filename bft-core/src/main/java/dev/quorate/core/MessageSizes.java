@@ -4,8 +4,8 @@ import dev.quorate.core.message.Rejoin;
 import dev.quorate.crypto.SignatureScheme;
 
 /**
- * How large the messages of a cluster can be whose size depends on its configuration, in bytes of their payloads. The
- * validator, the frame limit and the store all follow from this: what a correct replica can form passes all three.
+ * The maximum payload sizes, in bytes, of the messages whose size depends on the cluster's configuration. The
+ * validator, the frame limit and the store all follow from this: any message from a correct replica passes all three.
  *
  * @param quorum the size of a certificate: replicas refuse a larger one
  * @param signatureBytes the length of a signature
@@ -64,7 +64,9 @@ public record MessageSizes(int n, int quorum, int signatureBytes, Limits limits,
         return bounded(quorum * ((long) viewChange() + signature()) + window() * proposal);
     }
 
-    /** What was committed at two windows of positions, or at as many as a replica is told of that has fallen behind. */
+    /**
+     * The digests committed at two windows of positions, or at as many as a lagging replica is sent, if that is more.
+     */
     public int committed() {
         return bounded(Math.max(2 * window(), limits.catchUpPositions()) * DIGEST_BYTES);
     }
@@ -85,12 +87,12 @@ public record MessageSizes(int n, int quorum, int signatureBytes, Limits limits,
         return UI_BYTES;
     }
 
-    /** With what a view of MinBFT begins, and who says so. */
+    /** The starting point of a MinBFT view, with the signatures that vouch for it. */
     public int beginning() {
         return bounded(numbers() + window() * DIGEST_BYTES + (long) quorum * signature());
     }
 
-    /** What had a UI in an earlier epoch, in which there may have been more replicas. */
+    /** A message that got its UI in an earlier epoch, which may have had more replicas. */
     public int past() {
         return PAST_BYTES;
     }

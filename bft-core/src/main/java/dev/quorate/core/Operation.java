@@ -39,7 +39,7 @@ public final class Operation {
     }
 
     /**
-     * Random numbers, the same at every replica and others for each operation; from the same start at each call. See
+     * Random numbers, the same at every replica and different for each operation. Each call restarts the sequence. See
      * {@link AgreedValues} on who may foresee them.
      */
     public RandomGenerator random() {
@@ -64,7 +64,7 @@ public final class Operation {
         return sequenceNumber;
     }
 
-    /** What the client sent. A service may keep it: nothing else stays in memory with it. */
+    /** What the client sent. A service may keep it: it does not retain a larger buffer. */
     public Bytes bytes() {
         return bytes.compact();
     }
@@ -74,7 +74,7 @@ public final class Operation {
         return bytes.toArray();
     }
 
-    /** What the client sent, to read. */
+    /** What the client sent, as a read-only buffer. */
     public ByteBuffer asByteBuffer() {
         return ByteBuffer.wrap(bytes.unsafeArray()).asReadOnlyBuffer();
     }

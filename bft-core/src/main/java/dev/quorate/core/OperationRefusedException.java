@@ -14,12 +14,12 @@ public class OperationRefusedException extends Exception {
 
     private final byte[] reason;
 
-    /** @param message the reason for people: the client's exception has the same message */
+    /** @param message a human-readable reason: the client's exception has the same message */
     public OperationRefusedException(String message) {
         this(message, message.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @param reason for programs, in any form that the client knows: at most {@code maxResultBytes} */
+    /** @param reason a machine-readable reason, in any form that the client knows: at most {@code maxResultBytes} */
     public OperationRefusedException(byte[] reason) {
         this(reason.length + " bytes", reason.clone());
     }

@@ -20,8 +20,8 @@ public interface PredictingService extends ReplicatedService {
     byte[] predict(List<Operation> operations) throws Exception;
 
     /**
-     * At the other replicas: whether a prediction is acceptable. A replica that refuses does not vote for the batch, and
-     * asks for another primary; so refuse what is absurd, and leave room for what clocks and networks do. An exception
+     * At the other replicas: whether a prediction is acceptable. A replica that refuses does not vote for the batch,
+     * and asks for another primary; so refuse what is absurd, and allow for clock skew and network delay. An exception
      * counts as a refusal.
      */
     boolean accepts(List<Operation> operations, byte[] prediction) throws Exception;

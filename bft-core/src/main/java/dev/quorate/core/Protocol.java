@@ -26,8 +26,8 @@ public enum Protocol {
     }
 
     /**
-     * How many of {@code n} replicas decide together. Any two such quorums have a replica in common that does not say two
-     * things: in PBFT a correct one, in MinBFT one whose USIG keeps it from that.
+     * How many of {@code n} replicas decide together. Any two such quorums share a replica that does not equivocate: in
+     * PBFT a correct one, in MinBFT one whose USIG prevents it.
      */
     public int quorum(int n) {
         return switch (this) {
@@ -36,7 +36,7 @@ public enum Protocol {
         };
     }
 
-    /** The protocol of that name, in small or capital letters; throws {@link IllegalArgumentException} that lists the names. */
+    /** The protocol of that name, ignoring case; throws {@link IllegalArgumentException} that lists the names. */
     public static Protocol named(String name) {
         for (Protocol protocol : values()) {
             if (protocol.configName.equalsIgnoreCase(name)) {

@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * What {@link ReplicatedService#read} found.
  *
- * @param value not null; at most {@code maxResultBytes} long; given away
- * @param lastChanged the {@link Operation#sequenceNumber()} at which what was read last changed, if the service knows it:
- *     replicas that are not equally far then still agree about what has not changed meanwhile
+ * @param value not null; at most {@code maxResultBytes} long; the service must not change it afterwards
+ * @param lastChanged the {@link Operation#sequenceNumber()} at which the value last changed, if the service knows it:
+ *     replicas at different positions then still agree on a value that has not changed meanwhile
  */
 @SuppressWarnings("ArrayRecordComponent") // Carried from the service to the one who sends it; never compared.
 public record ReadResult(byte[] value, Optional<SequenceNumber> lastChanged) {
@@ -17,7 +17,7 @@ public record ReadResult(byte[] value, Optional<SequenceNumber> lastChanged) {
         Objects.requireNonNull(lastChanged, "lastChanged");
     }
 
-    /** A result of which it is not known when it last changed. */
+    /** A result whose last change is unknown. */
     public static ReadResult of(byte[] value) {
         return new ReadResult(value, Optional.empty());
     }

@@ -1,8 +1,8 @@
 package dev.quorate.core;
 
 /**
- * Why something that came from outside was not believed. Each is counted, and logged at a bounded rate; none of them
- * disturbs anything else.
+ * Why incoming data was rejected. Each rejection is counted, and logged at a bounded rate; none of them disturbs
+ * anything else.
  */
 public enum RejectionReason {
     /** Not the wire format: damaged, truncated, unknown fields, too many elements, an index out of range. */
@@ -15,7 +15,7 @@ public enum RejectionReason {
     FOREIGN_CLUSTER,
     /** Made under another membership of this cluster. */
     WRONG_EPOCH,
-    /** From nobody that the cluster configuration knows. */
+    /** The sender is not in the cluster configuration. */
     UNKNOWN_SENDER,
     /** An unsigned message that names somebody other than the peer at the end of the channel. */
     WRONG_SENDER,
@@ -25,21 +25,21 @@ public enum RejectionReason {
     BAD_SIGNATURE,
     /** A batch that holds a request which its client did not sign. */
     FORGED_REQUEST,
-    /** The digest does not match what it stands for, or contradicts the accepted one. */
+    /** The digest does not match its content, or contradicts the accepted one. */
     WRONG_DIGEST,
     /** A message that only a view's primary may send, from another replica; or the reverse. */
     NOT_PRIMARY,
-    /** A certificate that does not prove what it is to prove: too few, repeated or contradicting messages. */
+    /** A certificate that does not prove its claim: too few, repeated or contradicting messages. */
     BAD_CERTIFICATE,
-    /** A NEW-VIEW that proposes something else than follows from its VIEW-CHANGEs. */
+    /** A NEW-VIEW whose proposals do not follow from its VIEW-CHANGEs. */
     WRONG_OUTCOME,
     /** A message of a view that is not the current one. */
     WRONG_VIEW,
     /** A sequence number outside the window {@code (h, h+L]}. */
     OUT_OF_WINDOW,
-    /** The sender has voted already, and said the same. */
+    /** The sender has already cast the same vote. */
     DUPLICATE,
-    /** The sender has voted already, and said something else: proof that it is faulty. */
+    /** The sender has already cast a different vote: proof that it is faulty. */
     CONFLICTING,
     /** A proposal whose time is too far from this replica's clock, or whose prediction the service refuses. */
     UNACCEPTABLE_VALUES,

@@ -12,12 +12,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How a cluster goes on for replicas that have forgotten what they said: in a new epoch, with the same configuration, but for
- * their trusted counters if they have any. It says all that is new since administrators have changed something last, so whoever
- * was away needs the newest one only.
+ * Lets replicas that have forgotten what they sent take part again, in a new epoch. The configuration stays the same,
+ * apart from their trusted counters, if any. A renewal holds everything new since the administrators' last change, so a
+ * member that was away needs only the newest one.
  *
  * @param renewals see {@link Epoch}
- * @param nonces of the replicas for whose sake the epoch ended: each tells the life in which it takes part again from earlier ones
+ * @param nonces of the replicas whose rejoin ended the epoch: each nonce distinguishes the replica's new incarnation
+ *     from earlier ones
  * @param usigs the identities of all replicas' USIGs, in the order of the ids; empty in PBFT
  */
 public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List<UsigIdentity> usigs) {
@@ -30,7 +31,7 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
         usigs = List.copyOf(usigs);
     }
 
-    /** In the place of the next configuration. */
+    /** Encodes this renewal, for use in place of the next configuration. */
     public Bytes encode() {
         List<Bytes> identities = usigs.stream().map(UsigIdentity::encode).toList();
         int length = 1 + Long.BYTES + 2 * Integer.BYTES + nonces.size() * (Integer.BYTES + NONCE_BYTES);
@@ -80,7 +81,7 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
     }
 
     /**
-     * What follows a configuration if nobody has rejoined yet: to be completed by {@link #with}.
+     * The next renewal of a configuration, with no rejoining replicas yet. Add them using {@link #with}.
      *
      * @param inForce of the epoch that ends
      */
@@ -91,7 +92,7 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
                 inForce.usig().map(UsigConfig::identities).orElse(List.of()));
     }
 
-    /** How the cluster came to the configuration in force, if that was renewed. */
+    /** The renewal that led to the configuration in force, if the configuration was renewed. */
     public static Renewal inForce(ClusterConfig config) {
         return new Renewal(
                 config.epoch().renewals(),
@@ -100,10 +101,10 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
     }
 
     /**
-     * The same for the sake of one more replica.
+     * A copy with one more rejoining replica.
      *
      * @param usig the identity of its new USIG, as {@link UsigIdentity#encode} writes it; empty in PBFT
-     * @throws IllegalArgumentException if it cannot have that one
+     * @throws IllegalArgumentException if that identity is not a valid successor of the replica's current USIG
      */
     public Renewal with(ReplicaId replica, Bytes nonce, Bytes usig) {
         NavigableMap<ReplicaId, Bytes> all = new TreeMap<>(nonces);

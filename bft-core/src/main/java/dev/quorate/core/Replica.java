@@ -12,36 +12,39 @@ import java.util.Optional;
 /**
  * A running replica of one cluster. Thread-safe.
  *
- * <p>It takes part from the moment that {@link Builder#start()} returns, whether or not its peers can be reached yet. Its
- * process does not end before it is closed or has stopped, unless somebody ends that.
+ * <p>It takes part from the moment that {@link Builder#start()} returns, whether or not its peers can be reached yet.
+ * It keeps its process alive until it is closed or has stopped, unless the process is terminated explicitly.
  */
 public interface Replica extends AutoCloseable {
-    /** Which of the cluster's replicas this is. Another one, perhaps, once the cluster's configuration was changed. */
+    /** This replica's id. It may change when the cluster's configuration changes. */
     ReplicaId id();
 
     /** The configuration in force, as far as this replica knows. */
     default ClusterConfig cluster() {
-        throw new UnsupportedOperationException("this runtime does not say");
+        throw new UnsupportedOperationException("this runtime does not expose the configuration");
     }
 
-    /** Whether it has stopped because it is no member of the cluster any more. */
+    /** Whether the replica has stopped because it is no longer a member of the cluster. */
     default boolean isRemoved() {
         return false;
     }
 
-    /** Where it stands now; what it was last known to be if it does not answer within a second, as when it has stopped. */
+    /**
+     * The current status, or the last known one if the replica does not answer within a second, as after it has
+     * stopped.
+     */
     ReplicaStatus status();
 
     /**
      * Whether it still runs. A replica stops by itself if it finds that its own state is wrong, or if it can no longer
-     * store what binds it; the log says why.
+     * store its binding records; the log says why.
      */
     boolean isRunning();
 
     /**
-     * Stops it, and waits for its threads, half a minute at most. If the service or the listener does not return by then,
-     * this does, with a warning in the log; a thread that still uses the store or the USIG keeps them locked until the
-     * process ends. More calls do nothing.
+     * Stops the replica, and waits up to 30 seconds for its threads. If the service or the listener has not returned by
+     * then, this method logs a warning and returns; a thread that still uses the store or the USIG keeps them locked
+     * until the process ends. Further calls do nothing.
      */
     @Override
     void close();
@@ -70,7 +73,7 @@ public interface Replica extends AutoCloseable {
             return this;
         }
 
-        /** The key of one of the cluster's replicas, which says which of them this is. Required. */
+        /** The key of one of the cluster's replicas, which determines this replica's id. Required. */
         public Builder identity(Identity identity) {
             this.identity = Objects.requireNonNull(identity);
             return this;
@@ -83,10 +86,10 @@ public interface Replica extends AutoCloseable {
         }
 
         /**
-         * The directory of this replica's own USIG, its trusted counter. Required for MinBFT, and of no use until the cluster
-         * goes on with that.
-         * The replica opens it with the provider and the settings of the cluster's configuration, keeps what it is about
-         * to say beside it, and is the only one that may use it while it runs.
+         * The directory of this replica's own USIG, its trusted counter. Required for MinBFT, and unused until the
+         * cluster runs that protocol. The replica opens it with the provider and the settings of the cluster's
+         * configuration, keeps drafts of outgoing messages beside it, and is the only one that may use it while it
+         * runs.
          */
         public Builder usig(Path directory) {
             this.usig = Optional.of(directory);
@@ -94,12 +97,12 @@ public interface Replica extends AutoCloseable {
         }
 
         /**
-         * Where this replica keeps what it said, so that it goes on as itself after a restart: {@code
-         * FileStore.in(directory)} as a rule. Nobody else may use that store while it runs.
+         * Where this replica records what it sent, so that it can resume after a restart:
+         * {@code FileStore.in(directory)} as a rule. Nobody else may use that store while it runs.
          *
          * <p>Default: it keeps nothing, and every start counts as the first one. That is for tests: a replica that has
-         * forgotten what it said may contradict itself, so each that is restarted counts among the <i>f</i> faulty ones,
-         * and if all are stopped, everything is lost.
+         * forgotten what it sent may contradict itself, so each restarted replica counts among the <i>f</i> faulty
+         * ones, and if all are stopped, everything is lost.
          */
         public Builder storage(StoreProvider store) {
             this.storage = Optional.of(store);
@@ -109,27 +112,30 @@ public interface Replica extends AutoCloseable {
         /**
          * Whether an empty store means that this replica never ran before, so that it may take part at once. Only the
          * operator knows that: a store is empty after a disk was lost, too, and then the replica has forgotten what it
-         * said and must not be taken for a new one. So say it at the first start of a cluster and never again. Of no use
-         * with a store that is not empty. Default: false.
+         * sent and must not be taken for a new one. So set this at the first start of a cluster and never again.
+         * Ignored if the store is not empty. Default: false.
          */
         public Builder bootstrap(boolean firstStart) {
             this.bootstrap = firstStart;
             return this;
         }
 
-        /** What this replica is started from, and should be next time. Default: {@link ReplicaFiles#NONE}. */
+        /**
+         * The files that this replica starts from, kept up to date for its next start. Default:
+         * {@link ReplicaFiles#NONE}.
+         */
         public Builder files(ReplicaFiles startedFrom) {
             this.files = Objects.requireNonNull(startedFrom);
             return this;
         }
 
-        /** Who is told what happens at the replica, on a thread of its own. Default: nobody. */
+        /** Sets a listener for the replica's events, which is called on its own thread. Default: none. */
         public Builder listener(ReplicaListener listener) {
             this.listener = Optional.of(listener);
             return this;
         }
 
-        /** Who is told everything that the replica does, step by step. Default: nobody. */
+        /** Sets an observer of every step that the replica takes. Default: none. */
         public Builder observer(ReplicaObserver observer) {
             this.observer = Objects.requireNonNull(observer);
             return this;
@@ -141,8 +147,8 @@ public interface Replica extends AutoCloseable {
          * @throws ConfigException if the key is not one of the cluster's replicas, or something required is missing, or
          *     the USIG is not the one that the configuration has for this replica, or no runtime is on the class path
          *     ({@code bft-transport})
-         * @throws dev.quorate.core.storage.StoreException if the store cannot be opened, or is not
-         *     one of this replica; the message says what to do
+         * @throws dev.quorate.core.storage.StoreException if the store cannot be opened, or does not belong to this
+         *     replica; the message says what to do
          * @throws dev.quorate.usig.UsigStateException if the USIG cannot be opened; the message says what to do
          * @throws IOException if it cannot listen at its address
          */
@@ -151,7 +157,7 @@ public interface Replica extends AutoCloseable {
                 throw new ConfigException("a replica needs a cluster, an identity and a service");
             }
             if (cluster.protocol() == Protocol.MINBFT && usig.isEmpty()) {
-                throw new ConfigException("minbft needs a USIG: say in which directory this replica's is, with"
+                throw new ConfigException("minbft needs a USIG: set this replica's USIG directory with"
                         + " Replica.builder().usig(directory)");
             }
             return RuntimeProvider.find()

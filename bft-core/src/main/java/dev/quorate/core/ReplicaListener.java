@@ -4,23 +4,23 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Is told what happens at one replica: for logs, metrics, alarms and administrators. Implement what is of interest; the
+ * Receives the events of one replica: for logs, metrics, alarms and administrators. Implement what is of interest; the
  * rest does nothing.
  *
  * <p>All calls come from one thread that does nothing else, one after the other, in the order in which things happened,
  * and soon afterwards. So a listener may take its time, block, and call anything, {@link Replica#close()} included, but
- * not change anything that the replicated service depends on: other replicas are told other things, at other times.
+ * not change anything that the replicated service depends on: other replicas see other events, at other times.
  *
- * <p>Nothing that a listener does harms its replica. Up to {@value #QUEUE} calls wait; if more would, they are left out
- * and {@link #missed} says how many. What a call throws is logged at a bounded rate, and the next call comes all the
- * same.
+ * <p>Nothing that a listener does harms its replica. Up to {@value #QUEUE} calls are queued; further ones are dropped
+ * and {@link #missed} says how many. An exception from a call is logged at a bounded rate, and the next call is still
+ * made.
  */
 public interface ReplicaListener {
-    /** How many calls wait for a listener that is slow. */
+    /** How many calls can be queued for a slow listener. */
     int QUEUE = 10_000;
 
     /**
-     * Which request it is, whatever it asks for.
+     * Identifies a request, regardless of its operation.
      *
      * @param session increases with each session that the client begins
      * @param number counts the requests of a session from 1
@@ -35,7 +35,7 @@ public interface ReplicaListener {
      */
     default void requestReceived(RequestKey request) {}
 
-    /** A request has its place in the order, and is with the service now. */
+    /** A request has been ordered and handed to the service. */
     default void requestOrdered(RequestKey request, SequenceNumber sequenceNumber) {}
 
     /** A request has been executed, and its result sent to its client. */
@@ -50,16 +50,16 @@ public interface ReplicaListener {
     default void requestDropped(RequestKey request, RejectionReason reason) {}
 
     /**
-     * A request stood in an ordered batch, but was not its session's next: all replicas pass it over. That happens if it
-     * has been executed before, or after a change of the view; what has not been executed yet still will be.
+     * A request was in an ordered batch, but was not the next of its session, so all replicas skip it. This happens if
+     * it was executed before, or after a view change. A request that has not been executed yet will be executed later.
      */
     default void requestPassedOver(RequestKey request, SequenceNumber sequenceNumber) {}
 
     // --- the cluster
 
     /**
-     * The cluster's configuration was changed while it runs, and this replica goes on with the new one. Whoever starts it from
-     * a file may write that anew: {@link ClusterConfig#toYaml}.
+     * The running cluster's configuration has changed, and this replica now uses the new one. If you start the replica
+     * from a file, you can update the file with {@link ClusterConfig#toYaml}.
      */
     default void configurationChanged(ClusterConfig inForce) {}
 
@@ -75,29 +75,29 @@ public interface ReplicaListener {
     default void primaryChanged(ReplicaId before, ReplicaId primary) {}
 
     /**
-     * This replica finds fault with a peer: with the primary, so that it asks for the next view, or with any that has
-     * signed two things that contradict each other.
+     * This replica suspects a peer: either the primary, in which case it asks for the next view, or any peer that has
+     * signed two conflicting messages.
      *
-     * @param reason for people
+     * @param reason a human-readable explanation
      */
     default void peerSuspected(ReplicaId peer, String reason) {}
 
     // --- states
 
     /**
-     * A quorum vouches for the state at {@code sequenceNumber}; what led to it has been discarded. This replica itself
-     * may not be there yet.
+     * A quorum vouches for the state at {@code sequenceNumber}; the log up to that point has been discarded. This
+     * replica itself may not be there yet.
      */
     default void checkpointStable(SequenceNumber sequenceNumber) {}
 
     /**
      * The replica has used up its window, and no checkpoint becomes stable: it executes nothing more until one does.
-     * Called again every few seconds for as long as it is so. Where more replicas differ than the cluster tolerates, or
-     * have failed, people have to look after them.
+     * Called again every few seconds while the stall lasts. If more replicas differ or have failed than the cluster
+     * tolerates, an operator has to step in.
      *
      * @param sequenceNumber of the checkpoint that should be stable
-     * @param agreeing who vouches there for the state that this replica has, itself included
-     * @param differing who vouches for another one; of all others nothing has come
+     * @param agreeing the replicas that vouch for this replica's state at that checkpoint, itself included
+     * @param differing the replicas that vouch for another state; nothing has arrived from the rest
      */
     default void checkpointsStall(SequenceNumber sequenceNumber, Set<ReplicaId> agreeing, Set<ReplicaId> differing) {}
 
@@ -105,10 +105,10 @@ public interface ReplicaListener {
     default void stateTransferStarted(SequenceNumber target) {}
 
     /**
-     * The replica has a state that it fetched, or has got there without it.
+     * The replica has fetched a state, or has caught up without one.
      *
      * @param target which may be later than the one at the start
-     * @param bytes of states that arrived, whether of use or not
+     * @param bytes how much state data arrived, used or not
      * @param duration since {@link #stateTransferStarted}
      */
     default void stateTransferFinished(SequenceNumber target, long bytes, Duration duration) {}
@@ -121,7 +121,7 @@ public interface ReplicaListener {
 
     // --- the listener itself
 
-    /** So many calls were left out here, since this listener was too slow. */
+    /** This many calls were dropped at this point, because the listener was too slow. */
     default void missed(long calls) {}
 
     /** The replica has stopped: it was closed, or it stopped by itself, and the log says why. The last call. */

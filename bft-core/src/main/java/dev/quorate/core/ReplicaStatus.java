@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a replica stands, as it says itself.
+ * A replica's status, as reported by the replica itself.
  *
  * @param ordered the highest sequence number for which it holds an accepted proposal
  * @param executed the last one executed
@@ -13,14 +13,14 @@ import java.util.Optional;
  * @param pendingRequests how many requests wait at it to be ordered or executed
  * @param connectedReplicas the other replicas to which it has a channel, in the order of their ids
  * @param connectedClients how many clients are connected to it
- * @param rejectedMessages how many messages it has rejected since it started, but for those that follow
- * @param surplusMessages how many it had no use for because it had them already, or had no room for them, as is normal
- *     after a loss, or under load
+ * @param rejectedMessages how many messages it has rejected since it started, excluding surplus messages
+ * @param surplusMessages how many it dropped because it had them already, or had no room for them, as is normal after a
+ *     loss, or under load
  * @param rejoining empty if it takes part. Otherwise it has lost its memory, only listens, and counts among the faulty
  *     ones, until a checkpoint at or above this is stable; 0 as long as its REJOIN has not been executed
- * @param durability what its store promises, and so what of its memory survives; empty if it has no store
- * @param faulty the replicas that it has caught at a lie within the last hour: they signed two things that contradict each
- *     other, or vouched for a state that differs from the one that a quorum vouches for
+ * @param durability what its store promises, and so which of its data survives; empty if it has no store
+ * @param faulty the replicas that it has caught lying within the last hour: they signed two conflicting messages, or
+ *     vouched for a state that differs from the one that a quorum vouches for
  */
 public record ReplicaStatus(
         ReplicaId replica,
@@ -45,7 +45,7 @@ public record ReplicaStatus(
         faulty = List.copyOf(faulty);
     }
 
-    /** A replica that has caught nobody at a lie. */
+    /** The status of a replica that has caught no peer lying. */
     public ReplicaStatus(
             ReplicaId replica,
             View view,

@@ -14,8 +14,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A change of a cluster's configuration, signed by administrators. It holds the whole next configuration, which names the
- * epoch that it is for: so it counts once, and for one cluster only.
+ * A change of a cluster's configuration, signed by administrators. It holds the whole next configuration, which names
+ * the epoch that it is for: so it applies once, and for one cluster only.
  *
  * @param configuration the next configuration in YAML
  * @param signatures of administrators, by their place in the configuration in force
@@ -31,10 +31,10 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     }
 
     /**
-     * Signs the change from one configuration to the next. Administrators who do not share a machine sign each for
-     * themselves, and {@link #with} puts their signatures together.
+     * Signs the change from one configuration to the next. Administrators who do not share a machine sign separately,
+     * and {@link #with} puts their signatures together.
      *
-     * @param next what {@link ClusterChange#next} made of {@code inForce}
+     * @param next what {@link ClusterChange#next} returned for {@code inForce}
      * @throws ConfigException if a key is not one of the administrators', or the configuration is too long
      */
     public static SignedChange of(ClusterConfig inForce, ClusterConfig next, List<Identity> administrators) {
@@ -125,7 +125,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return administrators.keys().isEmpty() ? inForce.protocol().quorum(inForce.n()) : administrators.threshold();
     }
 
-    /** Whose signatures count. */
+    /** The keys that may sign a change. */
     public static List<PublicKey> signers(ClusterConfig inForce) {
         List<PublicKey> keys = inForce.administrators().keys();
         return keys.isEmpty()
@@ -155,7 +155,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return Bytes.wrap(out.put(configuration.unsafeBuffer()).array());
     }
 
-    /** Throws {@link IllegalArgumentException} if the bytes are nothing that {@link #encode} wrote. */
+    /** Throws {@link IllegalArgumentException} if the bytes were not written by {@link #encode}. */
     public static SignedChange decode(Bytes encoded) {
         try {
             ByteBuffer in = ByteBuffer.wrap(encoded.toArray());

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A stretch of a service's state that many snapshots contain unchanged. A service that keeps its parts, and gives each
+ * A section of a service's state that many snapshots contain unchanged. A service that keeps its parts, and gives each
  * snapshot those that have not changed, pays for what has changed only: a part is hashed when it is made, and all
  * snapshots that contain it share its memory. Immutable, safe for use by several threads.
  *
  * <p>How a state is divided belongs to the state: equal states have to be divided equally at every replica, also at one
- * that was restored. So what decides it has to follow from the operations, or be part of what is written.
+ * that was restored. So the division has to follow from the operations, or be part of what is written.
  *
- * <p>A part costs a file, and 32 bytes in the table of contents of a state: a few ten thousand bytes are a good size. After
- * the first million of parts and pieces of parts, the rest of a state is written as if it had none.
+ * <p>A part costs a file, and 32 bytes in the table of contents of a state: a few tens of kilobytes is a good size.
+ * After the first million parts and pieces of parts, the rest of a state is written as if it had none.
  */
 public final class SnapshotPart {
     /** Longer parts are cut into pieces of this size, in bytes. */
@@ -34,7 +34,7 @@ public final class SnapshotPart {
         this.digests = pieces.stream().map(Digest::sha256).toList();
     }
 
-    /** A part with that content, of any length; a copy. */
+    /** A part with a copy of {@code content}, which may have any length. */
     public static SnapshotPart of(byte[] content) {
         List<Bytes> pieces = new ArrayList<>();
         for (int at = 0; at < content.length; at += MAX_PIECE_BYTES) {
@@ -50,7 +50,7 @@ public final class SnapshotPart {
         return isPiece ? new SnapshotPart(List.of(content)) : of(content.unsafeArray());
     }
 
-    /** The content, none of it longer than {@link #MAX_PIECE_BYTES} and none empty. */
+    /** The content in pieces, none empty and none longer than {@link #MAX_PIECE_BYTES}. */
     public List<Bytes> pieces() {
         return pieces;
     }
@@ -61,8 +61,9 @@ public final class SnapshotPart {
     }
 
     /**
-     * Uses the memory of pieces that are there already: for the replica, which holds the state that it was restored from.
-     * Only the first call does anything, since from then on the part's pieces are the ones that the replica holds.
+     * Shares memory with equal pieces that already exist. Called by the replica, which holds the state that it was
+     * restored from. Only the first call does anything, since from then on the part's pieces are the ones that the
+     * replica holds.
      *
      * @param known gives the piece with a digest; null if there is none
      */

@@ -8,12 +8,13 @@ import java.io.IOException;
  */
 public interface StateView extends AutoCloseable {
     /**
-     * Writes what {@link ReplicatedService#snapshot} would have written at the moment of {@link
-     * ReplicatedService#freeze}. Called at most once, on a thread that is not the service's, which is interrupted if the replica stops meanwhile.
+     * Writes what {@link ReplicatedService#snapshot} would have written at the moment of
+     * {@link ReplicatedService#freeze}. Called at most once, on a thread other than the service's. The writing thread
+     * is interrupted if the replica stops meanwhile.
      */
     void write(SnapshotWriter out) throws IOException;
 
-    /** Nobody needs the view any more. Called once, on the service's thread, also if it was not written. */
+    /** Releases the view. Called once, on the service's thread, even if the view was never written. */
     @Override
     default void close() {}
 }

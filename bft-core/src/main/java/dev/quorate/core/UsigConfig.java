@@ -9,15 +9,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The trusted counters of a MinBFT cluster. Whether there is a provider of that name is only known where one is opened:
- * clients need none on their class path.
+ * The trusted counters of a MinBFT cluster. The provider is looked up only where a USIG is opened: clients need none on
+ * their class path.
  *
  * @param provider the name of the {@link dev.quorate.usig.UsigProvider} that all replicas use
- * @param settings what that provider is told, the same for every replica; copied
+ * @param settings the provider's settings, the same for every replica; copied
  * @param identities those of the replicas, in the order of their ids, all of this provider
  */
 public record UsigConfig(String provider, Map<String, String> settings, List<UsigIdentity> identities) {
-    /** Throws {@link IllegalArgumentException} if an identity is of another provider or epoch, or there twice. */
+    /**
+     * Throws {@link IllegalArgumentException} if an identity belongs to another provider, or if an identity of epoch 0
+     * appears twice.
+     */
     public UsigConfig {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         identities = List.copyOf(identities);
@@ -35,7 +38,7 @@ public record UsigConfig(String provider, Map<String, String> settings, List<Usi
         }
     }
 
-    /** That of one replica of the cluster. */
+    /** The USIG identity of one replica of the cluster. */
     public UsigIdentity identity(ReplicaId replica) {
         return identities.get(replica.value());
     }

@@ -14,17 +14,17 @@ import dev.quorate.crypto.Signer;
 /**
  * The parts of one client that a driver puts together.
  *
- * @param id which client of the cluster the identity's key makes this
+ * @param id the client that the identity's key belongs to
  * @param validator for any number of threads
  * @param protocol for one thread
- * @param sealer for what the driver itself says in the client's name; for any number of threads
+ * @param sealer for messages that the driver itself sends in the client's name; for any number of threads
  */
 public record ClientCore(ClientId id, MessageValidator validator, ClientProtocol protocol, Sealer sealer) {
 
     /**
-     * The parts of the client that the identity's key makes this.
+     * Creates the parts of the client that the identity's key belongs to.
      *
-     * @param session the id of no other session of this client; a clock serves, whether it is right or not
+     * @param session an id that no other session of this client has; a clock reading will do, even from a wrong clock
      * @throws ConfigException if the identity's key is not that of a client of the cluster
      */
     public static ClientCore create(ClusterConfig config, Identity identity, long session) {

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Applies a replica's effects in their order, in production as in a simulation. What follows a record waits until that is
- * durable, and one sync serves all records that wait when it begins. If the store fails, nothing that waits ever happens.
- * For one thread.
+ * Applies a replica's effects in their order, in production as in a simulation. Effects that follow a record wait until
+ * the record is durable, and one sync serves all records that wait when it begins. If the store fails, no waiting
+ * effect is ever applied. For one thread.
  */
 public final class EffectQueue {
-    /** Keeps what binds a replica. Every method returns when that is as durable as the store promises. */
+    /**
+     * Stores a replica's binding records. Every method returns once its changes are as durable as the store promises.
+     */
     public interface Store {
         /** Keeps all of the records, in this order, with one sync. */
         void persist(List<Effect.Persist> records) throws StoreException;
@@ -22,7 +24,7 @@ public final class EffectQueue {
         /** Forgets what is not needed any more. */
         void carryOut(Effect.Discard discard) throws StoreException;
 
-        /** Keeps how the epoch ended. From now on the store belongs to the next one. */
+        /** Records how the epoch ended. From now on the store belongs to the next one. */
         void endEpoch(Effect.EndEpoch end) throws StoreException;
     }
 
@@ -49,7 +51,7 @@ public final class EffectQueue {
     private boolean storeIsBusy;
     private boolean applying;
 
-    /** @param carryOut does what is left to do for an effect: what the store has to keep of it is durable by then */
+    /** @param carryOut completes an effect; any part that has to be stored is durable by then */
     public EffectQueue(Store store, Waiting waiting, Consumer<Effect> carryOut) {
         this.store = store;
         this.waiting = waiting;
@@ -80,14 +82,14 @@ public final class EffectQueue {
         carryOut.accept(halt);
     }
 
-    /** The replica ends: nothing that waits happens any more. Returns what that was. */
+    /** Cancels all waiting effects because the replica is stopping, and returns them. */
     public List<Effect> cancel() {
         List<Effect> cancelled = List.copyOf(queue);
         queue.clear();
         return cancelled;
     }
 
-    /** Applies what waits, as far as the store lets it: the rest follows by itself. */
+    /** Applies waiting effects until one has to wait for the store. The rest follow automatically. */
     public void apply() {
         if (applying) {
             return; // Applying an effect led to more of them: the loop below takes them in their turn.

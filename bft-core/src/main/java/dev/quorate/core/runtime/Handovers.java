@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How the last epochs ended: for replicas and clients that still speak in one of them. Immutable.
+ * How the last epochs ended: for replicas and clients that are still in one of them. Immutable.
  *
- * <p>Bound: for {@value #KEPT} configurations the newest {@link Renewal}, and the change with which it ended. Whoever has missed
- * more changes needs a current cluster configuration.
+ * <p>Keeps, for each of {@value #KEPT} configurations, the newest {@link Renewal} and the change that ended it. A
+ * member that has missed more changes needs a current cluster configuration.
  */
 public final class Handovers {
     /** No epoch has ended yet, as far as is known. */
@@ -42,7 +42,7 @@ public final class Handovers {
         this.changes = changes;
     }
 
-    /** The same with one more, of which this replica knows that it is valid. */
+    /** A copy with one more handover, which this replica knows to be valid. */
     public Handovers with(Verified<Handover> handover) {
         long epoch = handover.envelope().membershipEpoch();
         return with(epoch, handover.frame(), isRenewal(handover.message()));
@@ -72,8 +72,8 @@ public final class Handovers {
     }
 
     /**
-     * What to answer to the sender of a frame: how its epoch ended, if that is over. Who says the same has no need of it, and
-     * two replicas must not go on telling each other.
+     * The reply to a frame from an epoch that is over: that epoch's HANDOVER. A HANDOVER gets no reply, because its
+     * sender already knows, and two replicas must not keep answering each other.
      *
      * @param frame of a member; valid or not
      */

@@ -8,12 +8,12 @@ import dev.quorate.crypto.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The keys of a replica, of which a running cluster may have it use another one. */
+/** Selects among a replica's keys, since a running cluster may assign it a new one. */
 public final class Identities {
     private Identities() {}
 
     /**
-     * Which replica of the cluster that the setup names its keys make this.
+     * The id of the replica, in the setup's cluster, that one of the setup's keys belongs to.
      *
      * @throws ConfigException if none of them is that of a replica
      */
@@ -41,7 +41,7 @@ public final class Identities {
                 .findFirst()
                 .orElseThrow(() -> new ConfigException("the cluster has given " + membership.self()
                         + " the key with the public part " + key.encoded().toHex()
-                        + ", and that is not here: start the replica with it"));
+                        + ", but the key is missing: start the replica with it"));
     }
 
     private static List<Identity> all(ReplicaSetup setup) {

@@ -8,15 +8,15 @@ import dev.quorate.core.wire.Verified;
 import java.util.Optional;
 
 /**
- * What a replica is part of in one epoch. Immutable.
+ * A replica's membership in one epoch. Immutable.
  *
  * @param config the configuration in force
- * @param self which of its replicas this is; if it is no member any more, which it was last
- * @param removed whether it is no member any more
+ * @param self this replica's id, or its last id if it was removed
+ * @param removed whether it is no longer a member
  * @param handovers how earlier epochs ended
  */
 public record Membership(ClusterConfig config, ReplicaId self, boolean removed, Handovers handovers) {
-    /** What a replica knows that has seen no epoch end. */
+    /** The membership of a replica that has not seen an epoch end. */
     public static Membership of(ClusterConfig config, ReplicaId self) {
         return new Membership(config, self, false, Handovers.NONE);
     }

@@ -25,22 +25,22 @@ import java.util.Optional;
 /**
  * The parts of one replica that a driver puts together, whether in production or in a simulation.
  *
- * @param id which replica of the cluster the identity's key makes this
+ * @param id the replica that the identity's key belongs to
  * @param validator for any number of threads
  * @param protocol for one thread
  * @param service for one thread, which may be another
- * @param sealer for what the driver itself says in the replica's name; for any number of threads
+ * @param sealer for messages that the driver itself sends in the replica's name; for any number of threads
  */
 public record ReplicaCore(
         ReplicaId id, MessageValidator validator, ReplicaProtocol protocol, ServiceRunner service, Sealer sealer) {
 
-    /** The parts of a replica that has no USIG. Otherwise as below. */
+    /** Creates the parts of a replica without a USIG. */
     public static ReplicaCore create(ClusterConfig config, Identity identity, ReplicatedService service) {
         return create(config, identity, service, Optional.empty());
     }
 
     /**
-     * The parts of the replica that the identity's key makes this.
+     * Creates the parts of the replica that the identity's key belongs to.
      *
      * @param usig needed for MinBFT
      * @throws ConfigException if the identity's key is not that of a replica of the cluster, or the USIG is missing
@@ -88,7 +88,7 @@ public record ReplicaCore(
     }
 
     /**
-     * Which replica of the cluster the identity's key makes this.
+     * The id of the replica that the identity's key belongs to.
      *
      * @throws ConfigException if it is not that of a replica of the cluster
      */

@@ -54,9 +54,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A replica's store as a driver uses it: what the protocol wants kept goes in, and after a restart it comes out again as the
- * first event. {@link #keep} may be called by one thread while another calls the other methods; those are for one thread at a
- * time. A {@link StoreException} means that the replica has to stop before it says anything else.
+ * A replica's store as a driver uses it: what the protocol wants kept goes in, and after a restart it comes out again
+ * as the first event. {@link #keep} may be called by one thread while another calls the other methods; those are for
+ * one thread at a time. A {@link StoreException} means that the replica has to stop before it sends anything else.
  */
 public final class ReplicaMemory implements EffectQueue.Store, Closeable {
     private static final String BEGUN = "begun";
@@ -161,7 +161,7 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
         return cells;
     }
 
-    /** What this replica is part of now. */
+    /** This replica's current membership. */
     public Membership membership() {
         return membership;
     }
@@ -209,7 +209,7 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
      * Opens the store of one replica.
      *
      * @param bootstrap whether an empty store means that this replica never ran before, and not that its disk was lost
-     * @throws StoreException if somebody has it open, if it is somebody else's, or if it cannot be read or written
+     * @throws StoreException if the store is already open, belongs to another owner, or cannot be read or written
      */
     public static ReplicaMemory open(StoreProvider stores, ClusterConfig config, ReplicaId self, boolean bootstrap)
             throws StoreException {
@@ -223,7 +223,10 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
         }
     }
 
-    /** The same, but nothing may be kept before {@link #begin}. Whoever finds out that the replica cannot start closes it. */
+    /**
+     * The same, but nothing may be kept before {@link #begin}. If the replica cannot start, the caller has to close the
+     * store.
+     */
     public static ReplicaMemory open(StoreProvider stores, ClusterConfig config, ReplicaId self) throws StoreException {
         return new ReplicaMemory(
                 stores.open(new StoreOwner(
@@ -233,7 +236,7 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
     }
 
     /**
-     * The replica starts: from now on the store counts as used, and one that has forgotten what it was told begins anew.
+     * The replica starts: from now on the store counts as used, and a store that has lost its records starts over.
      *
      * @param bootstrap whether an empty store means that this replica never ran before, and not that its disk was lost
      */
@@ -258,7 +261,7 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
     }
 
     /**
-     * Whether the replica has forgotten what it said, and has to rejoin.
+     * Whether the replica has forgotten what it sent, and has to rejoin.
      *
      * @param bootstrap see {@link #begin}
      */
@@ -267,12 +270,12 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
                 && (forgotten || (condition != Condition.INTACT && !(condition == Condition.FRESH && bootstrap)));
     }
 
-    /** Before {@link #begin}: what the store has is of no use, since something else that binds the replica was lost. */
+    /** Marks the store's contents as unusable, because other binding state was lost. Call before {@link #begin}. */
     public void forget() {
         forgotten = true;
     }
 
-    /** What the store's memory was worth when it was opened. */
+    /** Whether the store was complete when it was opened. */
     public Condition condition() {
         return condition;
     }
@@ -282,13 +285,13 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
         return store.durability();
     }
 
-    /** What was not as it should be. */
+    /** The problems found when the store was opened. */
     public List<Finding> findings() {
         return recovered.findings();
     }
 
     /**
-     * What the store knows of this replica's USIG; empty if it knows nothing. To be asked before {@link #recover}, which
+     * What the store knows of this replica's USIG; empty if it knows nothing. Call before {@link #recover}, which
      * forgets it.
      */
     public Optional<KnownCounter> knownCounter() {
@@ -309,8 +312,8 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
     }
 
     /**
-     * Whether this replica has rejoined with that USIG under an earlier release, in the epoch that still lasts: then it is its
-     * own from now on.
+     * Whether this replica has rejoined with that USIG under an earlier release, in the current epoch. If so, the
+     * replica adopts that USIG as its own.
      */
     public boolean hasRejoinedWith(UsigIdentity own) {
         ClusterConfig config = membership.config();
@@ -334,7 +337,7 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
     }
 
     /**
-     * From now on, a record that shows how far the USIG's counter is does not leave the log before that is noted.
+     * From now on, the USIG's counter is saved before any record that shows it is discarded from the log.
      *
      * @param certifiedLast what the USIG has certified last; empty if its counter is not kept in the log
      */
@@ -343,7 +346,7 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
         inLog = certifiedLast.get();
     }
 
-    /** Notes how far the USIG's counter is in the log. */
+    /** Records the USIG's counter in the log. */
     public void note(KnownCounter counter) throws StoreException {
         store.append(List.of(cell(counter)));
     }
@@ -358,7 +361,7 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
     }
 
     /**
-     * What the protocol has to know before it starts. To be called once: the memory that it takes is given back.
+     * What the protocol has to know before it starts. Call only once: it releases the recovered data from memory.
      *
      * @param validator the replica's own
      * @param ownTail frames of what its USIG certified last: perhaps not in the store, and then nobody may have them
@@ -500,7 +503,7 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
         inLog = last;
     }
 
-    /** Keeps a state, before {@link Event.SnapshotTaken} or {@link Event.StateInstalled} is said of it. */
+    /** Stores a state, before {@link Event.SnapshotTaken} or {@link Event.StateInstalled} is raised for it. */
     public void keep(SequenceNumber at, StateImage image) throws StoreException {
         List<Digest> digests = image.digests();
         List<Snapshot.Chunk> chunks = new ArrayList<>(digests.size());

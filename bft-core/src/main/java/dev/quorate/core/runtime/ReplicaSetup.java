@@ -13,12 +13,13 @@ import java.util.Optional;
 /**
  * What a runtime needs to start a replica. No component is null.
  *
- * @param identity the key of one of the cluster's replicas, which says which of them this is
+ * @param identity the key of one of the cluster's replicas, which determines this replica's id
  * @param service in its initial state
- * @param observer is told whatever the replica does
- * @param listener is told what matters of that
+ * @param observer sees everything the replica does
+ * @param listener receives the important events
  * @param usig the directory of the replica's own USIG; needed as soon as the protocol is MinBFT
- * @param storage where it keeps what binds it after a restart; if empty, it keeps nothing, and every start counts as the first
+ * @param storage where it keeps its binding records across restarts; if empty, it keeps nothing, and every start counts
+ *     as the first
  * @param bootstrap whether an empty store means that the replica never ran before
  * @param files what the replica is started from
  */
@@ -32,7 +33,7 @@ public record ReplicaSetup(
         Optional<StoreProvider> storage,
         boolean bootstrap,
         ReplicaFiles files) {
-    /** What a replica needs that keeps its key. */
+    /** The setup of a replica whose key never changes. */
     public ReplicaSetup(
             ClusterConfig cluster,
             Identity identity,
@@ -56,7 +57,7 @@ public record ReplicaSetup(
         Objects.requireNonNull(files);
     }
 
-    /** The same replica in another epoch, with another observer instead of the two that there were. */
+    /** The same replica in another epoch, with one new observer in place of the old observer and listener. */
     public ReplicaSetup in(ClusterConfig epoch, Identity by, ReplicaObserver watch) {
         return new ReplicaSetup(epoch, by, service, watch, Optional.empty(), usig, storage, bootstrap, files);
     }

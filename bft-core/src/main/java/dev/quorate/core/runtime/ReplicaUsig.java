@@ -5,11 +5,11 @@ import dev.quorate.core.wire.UiVerifier;
 import dev.quorate.usig.Usig;
 
 /**
- * The trusted counters of a cluster, as one replica of it has them.
+ * The trusted counters of a cluster, as one replica sees them.
  *
- * @param own its own, for the thread of its protocol
- * @param all knows those of all replicas
- * @param drafts keeps what the own one is to certify
+ * @param own the replica's own USIG, for the thread of its protocol
+ * @param all verifies the identifiers of all replicas
+ * @param drafts keeps the messages that its own USIG is about to certify
  */
 public record ReplicaUsig(Usig own, UiVerifier all, UiDrafts drafts) {
     /** Without drafts: nothing comes back after a restart. */

@@ -1,8 +1,8 @@
 package dev.quorate.core.storage;
 
-/** What a store's memory is worth. */
+/** Whether a store is complete. */
 public enum Condition {
-    /** Nothing was ever kept in it. Whether this replica said anything before, on another disk, nobody can tell. */
+    /** Nothing was ever stored in it. The replica may still have sent messages before, using another disk. */
     FRESH,
     /** All that was ever reported durable is there. */
     INTACT,
@@ -11,6 +11,8 @@ public enum Condition {
      * {@link ReplicaStore#startOver}.
      */
     LOST,
-    /** It began anew, and {@link ReplicaStore#endRejoin} has not been called: the replica is still amnesic. */
+    /**
+     * The store has started over, and {@link ReplicaStore#endRejoin} has not been called: the replica is still amnesic.
+     */
     REJOINING
 }

@@ -5,8 +5,8 @@ public enum Durability {
     /** Nothing: a replica that restarts has forgotten everything and has to rejoin. */
     MEMORY,
     /**
-     * The operating system has it: it survives the end of the process, not that of the machine. A start of the machine
-     * without a clean shutdown before is noticed, and the replica has to rejoin.
+     * The operating system has the data, which survives a process crash but not a machine crash. A reboot without a
+     * clean shutdown is detected, and the replica has to rejoin.
      */
     ASYNC,
     /** It survives a loss of power. */

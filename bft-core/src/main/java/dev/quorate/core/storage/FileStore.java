@@ -50,7 +50,7 @@ public final class FileStore implements ReplicaStore {
     }
 
     /**
-     * A store in a directory, which need not exist: what is said survives a loss of power. A directory is for one replica
+     * A store in a directory, which need not exist: its records survive a loss of power. A directory is for one replica
      * of one cluster; nobody else may write to it.
      */
     public static StoreProvider in(Path directory) {
@@ -62,12 +62,12 @@ public final class FileStore implements ReplicaStore {
         return in(directory, FileStoreSettings.of(durability));
     }
 
-    /** The same with settings of one's own. */
+    /** The same with custom settings. */
     public static StoreProvider in(Path directory, FileStoreSettings settings) {
         return on(new DirectoryDisk(directory), settings);
     }
 
-    /** A store on a disk of one's own making. */
+    /** A store on a custom {@link Disk}. */
     public static StoreProvider on(Disk disk, FileStoreSettings settings) {
         return owner -> open(disk, owner, settings);
     }
@@ -295,7 +295,7 @@ public final class FileStore implements ReplicaStore {
             throw new StoreException(
                     Reason.LOST,
                     "binding records were lost from the store in " + disk
-                            + ": the replica has to start over and rejoin before it may say anything");
+                            + ": the replica has to start over and rejoin before it may send anything");
         }
     }
 
@@ -303,7 +303,7 @@ public final class FileStore implements ReplicaStore {
         String why = cause == null ? "interrupted" : PrivateFiles.explain(cause);
         return new StoreException(
                 Reason.FAILED,
-                "the store in " + disk + " failed (" + why + "). Nothing that was not confirmed before counts, and"
+                "the store in " + disk + " failed (" + why + "). Unacknowledged writes may be lost, and"
                         + " nothing more is stored. Stop the replica, see that the"
                         + " disk works and has room, and start the replica again",
                 cause);

@@ -1,17 +1,17 @@
 package dev.quorate.core.storage;
 
 /**
- * Something in a store that is not as it should be.
+ * A problem found in a store.
  *
  * @param where the file
- * @param what for people: what is wrong, and what follows
+ * @param what a human-readable description of the problem and its consequences
  */
 public record Finding(Category category, String where, String what) {
     /** How bad it is. */
     public enum Category {
         /** The end of the log was being written when the crash came, and was never reported durable. Harmless. */
         CUT,
-        /** Nothing that binds is lost: it is mended here from what is left, or by what other replicas have. */
+        /** No binding record is lost. The damage is repaired from the remaining local data, or from other replicas. */
         REPAIRABLE,
         /** Binding records are lost: the replica has to start over and rejoin. */
         AMNESIA

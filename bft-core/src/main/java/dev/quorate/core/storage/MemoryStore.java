@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A store that keeps nothing: the mode {@code memory}. What a replica has to remember while it runs, it has in its own
- * state. Thread-safe.
+ * A store that keeps nothing: the mode {@code memory}. A running replica holds everything it needs in its own state.
+ * Thread-safe.
  */
 public final class MemoryStore implements ReplicaStore {
     /** Leaves word that from now on something was said that is not kept. */
@@ -32,7 +32,7 @@ public final class MemoryStore implements ReplicaStore {
         this.witness = witness;
     }
 
-    /** Opens a store of which nothing is left when the process ends, not even that it was there. */
+    /** Opens a store that leaves no trace when the process ends, not even that it existed. */
     public static OpenedStore open() {
         Witness nobody = new Witness() {
             @Override
@@ -133,7 +133,7 @@ public final class MemoryStore implements ReplicaStore {
         checkOpen();
         if (lost) {
             throw new StoreException(
-                    Reason.LOST, "the replica has to start over and rejoin before it may say anything");
+                    Reason.LOST, "the replica has to start over and rejoin before it may send anything");
         }
         witness();
     }
@@ -145,7 +145,7 @@ public final class MemoryStore implements ReplicaStore {
             } catch (IOException e) {
                 throw new StoreException(
                         Reason.FAILED,
-                        "cannot note that the replica runs in mode memory (" + e + "): see to the disk",
+                        "cannot note that the replica runs in mode memory (" + e + "): check the disk",
                         e);
             }
             used = true;
@@ -165,7 +165,7 @@ public final class MemoryStore implements ReplicaStore {
             try {
                 witness.close();
             } catch (IOException e) {
-                throw new StoreException(Reason.FAILED, "cannot give up the store's directory (" + e + ")", e);
+                throw new StoreException(Reason.FAILED, "cannot unlock the store's directory (" + e + ")", e);
             }
         }
     }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * @param records in the order of appending, without what was discarded; empty if binding ones were lost
  * @param cells empty if binding records were lost
  * @param snapshots the newest first
- * @param findings what was not as it should be, in words
+ * @param findings descriptions of the problems found
  */
 public record Recovered(
         Condition condition,

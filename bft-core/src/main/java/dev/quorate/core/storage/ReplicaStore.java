@@ -10,13 +10,13 @@ import java.util.List;
  * last value counts, and snapshots. Opened by a {@link StoreProvider}.
  *
  * <p>Every method returns when what it did is as durable as the store's {@link Durability} promises. If one throws a
- * {@link StoreException} with {@link StoreException.Reason#FAILED}, nothing of that call may be taken for done and the
- * store does nothing any more: stop the replica, mend the cause and open the store again.
+ * {@link StoreException} with {@link StoreException.Reason#FAILED}, no part of that call can be assumed done, and the
+ * store refuses further work: stop the replica, fix the cause and open the store again.
  *
  * <p>{@link #keep} may be called by one thread while another calls the other methods; those are for one thread at a time.
  */
 public interface ReplicaStore extends Closeable {
-    /** The longest record, in bytes: what a cluster's configuration allows is never longer. */
+    /** The longest record, in bytes: no valid cluster configuration allows a longer one. */
     int MAX_RECORD_BYTES = MessageSizes.MAX_RECORD_BYTES;
     /** The longest value of a cell, in bytes. */
     int MAX_CELL_BYTES = 8 << 20;
@@ -35,7 +35,7 @@ public interface ReplicaStore extends Closeable {
     void append(List<LogEntry> group) throws StoreException;
 
     /**
-     * Keeps a snapshot, in the place of any of the same sequence number. Chunks that an earlier snapshot has, too, are not
+     * Keeps a snapshot, replacing any with the same sequence number. Chunks that an earlier snapshot has, too, are not
      * written again. After a crash that came before this returned, the snapshot is there whole or not at all.
      */
     void keep(Snapshot snapshot) throws StoreException;
@@ -47,13 +47,13 @@ public interface ReplicaStore extends Closeable {
     void discardBelow(SequenceNumber stable) throws StoreException;
 
     /**
-     * Begins anew after binding records were lost, or so that a replica without memory may rejoin: the log becomes empty
-     * and the cells go; snapshots stay. From now on the store is {@link Condition#REJOINING}, whatever crashes come,
-     * until {@link #endRejoin}.
+     * Starts over after binding records were lost, or so that a replica without memory may rejoin: the log becomes
+     * empty and the cells are deleted; snapshots stay. From now on the store is {@link Condition#REJOINING}, even
+     * across crashes, until {@link #endRejoin}.
      */
     void startOver() throws StoreException;
 
-    /** The replica may vote again: what it remembers is all that binds it. */
+    /** Ends the rejoin. The replica may vote again, because the store holds every record that binds it. */
     void endRejoin() throws StoreException;
 
     /** Makes everything durable and gives up the right to use the store. Closing again does nothing. */

@@ -8,13 +8,13 @@ import java.util.List;
 /**
  * A state to be kept. The store does not look into certificate and manifest.
  *
- * @param certificate what proves it to others; empty if that is not known yet
- * @param manifest what the chunks are checked against by whoever gets them from others
+ * @param certificate proves the state to other replicas; empty if that is not known yet
+ * @param manifest lets a replica check the chunks that it receives from others
  */
 public record Snapshot(SequenceNumber sequenceNumber, Bytes certificate, Bytes manifest, List<Chunk> chunks) {
     /** The longest certificate or manifest, in bytes; enough for a manifest of two million chunks. */
     public static final int MAX_PART_BYTES = 64 << 20;
-    /** The most chunks. */
+    /** The maximum number of chunks. */
     public static final int MAX_CHUNKS = MAX_PART_BYTES / Digest.LENGTH;
     /** The longest chunk, in bytes. */
     public static final int MAX_CHUNK_BYTES = 16 << 20;
@@ -30,7 +30,7 @@ public record Snapshot(SequenceNumber sequenceNumber, Bytes certificate, Bytes m
     /**
      * A part of the state.
      *
-     * @param digest the SHA-256 of the content, believed when it is written and checked when it is read
+     * @param digest the SHA-256 of the content, trusted when it is written and checked when it is read
      */
     public record Chunk(Digest digest, Bytes content) {
         public Chunk {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks at the store of a replica that is not running: reads all of it, also what an opening leaves for later, and changes
- * nothing.
+ * Checks the store of a replica that is not running. Reads everything, including data that opening the store leaves for
+ * later, and changes nothing.
  */
 public final class StoreCheck {
     /**
@@ -19,7 +19,7 @@ public final class StoreCheck {
      *
      * @param owner empty if that cannot be read
      * @param contents what is there, a line each
-     * @param findings what is not as it should be; none in a sound store
+     * @param findings the problems found; none in a sound store
      */
     public record Report(
             Optional<StoreOwner> owner, Condition condition, List<String> contents, List<Finding> findings) {
@@ -28,12 +28,12 @@ public final class StoreCheck {
             findings = List.copyOf(findings);
         }
 
-        /** Whether nothing has to be done: a tail that was cut off is no damage. */
+        /** Whether the store needs no repair. A truncated tail does not count as damage. */
         public boolean isSound() {
             return findings.stream().allMatch(finding -> finding.category() == Category.CUT);
         }
 
-        /** All of it, for people, with a line for each thing. */
+        /** The whole report in human-readable form, one item per line. */
         @Override
         public String toString() {
             List<String> lines = new ArrayList<>();

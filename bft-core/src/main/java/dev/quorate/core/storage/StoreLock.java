@@ -30,7 +30,7 @@ final class StoreLock {
                     StoreException.Reason.IN_USE,
                     e.getMessage() + " has the store in " + disk
                             + " open. Each replica needs a directory of its own; if"
-                            + " this one's replica is still running, stop it first",
+                            + " the replica that uses it is still running, stop it first",
                     e);
         }
     }

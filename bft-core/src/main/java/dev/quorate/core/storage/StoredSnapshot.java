@@ -22,8 +22,8 @@ public interface StoredSnapshot {
     boolean isComplete();
 
     /**
-     * Reads a chunk and checks it against its digest; empty if it is missing or damaged, in which case it has to come from
-     * others. A snapshot that is kept with it repairs it here.
+     * Reads a chunk and checks it against its digest; empty if it is missing or damaged, in which case it has to come
+     * from others. Storing a snapshot that contains the chunk repairs the local copy.
      */
     Optional<Bytes> chunk(int index);
 }

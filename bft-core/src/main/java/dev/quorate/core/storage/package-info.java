@@ -76,9 +76,9 @@
  *   <li><em>Snapshot</em>: write, sync and rename each new chunk; sync the directory; then the same for the snapshot's file.
  * </ul>
  *
- * <h2>Why nothing is lost that was reported durable</h2>
+ * <h2>Why data reported durable is never lost</h2>
  *
- * <p>This assumes that syncs are true, that a write changes only its blocks, and that a rename is atomic.
+ * <p>This assumes that syncs reach the disk, that a write changes only its blocks, and that a rename is atomic.
  *
  * <ol>
  *   <li>Groups share no block, so a torn write spoils nothing earlier.

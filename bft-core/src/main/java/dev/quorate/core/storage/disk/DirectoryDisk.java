@@ -19,7 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
-/** A directory of the machine's own file system. What it makes may be read by its owner only. Thread-safe. */
+/** A directory of the machine's own file system. Only the owner can read the files it creates. Thread-safe. */
 public final class DirectoryDisk implements Disk {
     private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
@@ -106,7 +106,7 @@ public final class DirectoryDisk implements Disk {
         return DirectoryLock.take(directory, name, DiskInUseException::new);
     }
 
-    /** Whoever has used the directory has left the file, so that nobody uses it without one. */
+    /** Every user of the directory leaves the lock file behind, so a directory without that file is not in use. */
     @Override
     public Closeable lockToRead(String name) throws IOException {
         return PrivateFiles.exists(directory.resolve(name))

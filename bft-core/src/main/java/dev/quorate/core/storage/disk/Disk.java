@@ -8,8 +8,8 @@ import java.util.List;
  * One directory without subdirectories, and what a store has to know about the machine it is on. Names are file names,
  * without separators. Files may be used by several threads at once, each file by one.
  *
- * <p>Nothing is promised to survive a loss of power but what was synced: contents by {@link DiskFile#sync}, names (new,
- * changed and deleted ones) by {@link #syncNames}. What only the process's end interrupts stays as it is.
+ * <p>Only synced data is guaranteed to survive a loss of power: contents by {@link DiskFile#sync}, names (new, changed
+ * and deleted ones) by {@link #syncNames}. If only the process ends, everything written so far stays.
  */
 public interface Disk {
     /** The names of all files, sorted; none if there is no such directory. */
@@ -18,33 +18,32 @@ public interface Disk {
     /** Opens a file for reading and writing; throws {@link java.nio.file.NoSuchFileException} if there is none. */
     DiskFile open(String name) throws IOException;
 
-    /** The same to read only, for which no right to write is needed. */
+    /** Opens a file read-only, which needs no write permission. */
     default DiskFile openToRead(String name) throws IOException {
         return open(name);
     }
 
-    /** Makes an empty file, in the place of any of that name, and opens it. Makes the directory, too, if there is none. */
+    /** Makes an empty file, replacing any of that name, and opens it. Makes the directory, too, if there is none. */
     DiskFile create(String name) throws IOException;
 
-    /** Gives a file another name, in one step, in the place of any file of that name. */
+    /** Renames a file atomically, replacing any file with the new name. */
     void rename(String from, String to) throws IOException;
 
     /** Deletes a file, if there is one. */
     void delete(String name) throws IOException;
 
-    /** Returns when the names survive a loss of power. */
+    /** Returns once the file names would survive a loss of power. */
     void syncNames() throws IOException;
 
     /**
-     * Takes the right to use this directory, until the result is closed or the process ends. Makes the directory if
-     * there is none.
+     * Locks this directory until the result is closed or the process ends. Makes the directory if there is none.
      *
-     * @throws DiskInUseException if somebody has it
+     * @throws DiskInUseException if it is already locked
      */
     Closeable lock(String name) throws IOException;
 
     /**
-     * Keeps everybody from using this directory who would write to it, until the result is closed. Writes nothing.
+     * Locks writers out of this directory until the result is closed. Writes nothing.
      *
      * @throws DiskInUseException if somebody uses it
      */
@@ -52,12 +51,12 @@ public interface Disk {
         return lock(name);
     }
 
-    /** What differs after every start of the machine, and stays the same until then; empty if that is not known. */
+    /** An id that changes with every boot of the machine, and only then; empty if unknown. */
     String bootId();
 
     /**
-     * What differs each time the disk is mounted, and stays the same until then; empty if that is not known. A file system
-     * that fails and is mounted again has lost what was written and not synced, as after a loss of power.
+     * An id that changes each time the disk is mounted, and only then; empty if unknown. A file system that fails and
+     * is mounted again has lost what was written and not synced, as after a loss of power.
      */
     default String mountId() {
         return "";

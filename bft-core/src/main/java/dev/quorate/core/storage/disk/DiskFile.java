@@ -19,8 +19,8 @@ public interface DiskFile extends Closeable {
     void truncate(long size) throws IOException;
 
     /**
-     * Returns when all that was written survives a loss of power. If it throws, nobody knows what does, and another try
-     * tells nothing: what failed once may pass for written.
+     * Returns once everything written would survive a loss of power. If it throws, it is unknown which data is durable.
+     * A retry proves nothing: it may report success for a write that failed.
      */
     void sync() throws IOException;
 }

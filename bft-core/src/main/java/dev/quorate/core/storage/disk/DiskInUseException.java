@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class DiskInUseException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** @param holder who has it, as the beginning of a sentence */
+    /** @param holder names the lock's holder, worded to start a sentence */
     public DiskInUseException(String holder) {
         super(holder);
     }
