@@ -129,7 +129,7 @@ public final class Bytes implements Comparable<Bytes> {
                 array, offset, offset + length, that.array, that.offset, that.offset + that.length);
     }
 
-    /** The length and the first bytes in hexadecimal: for people, not for parsing. */
+    /** The length and the first bytes in hexadecimal: for display, not for parsing. */
     @Override
     public String toString() {
         int shown = Math.min(length, 8);

@@ -78,7 +78,7 @@ public final class Digest implements Comparable<Digest> {
         return Arrays.compareUnsigned(value, that.value);
     }
 
-    /** The first 8 hexadecimal digits: for people. */
+    /** The first 8 hexadecimal digits: for display. */
     @Override
     public String toString() {
         return HexFormat.of().formatHex(value, 0, 4);

@@ -8,13 +8,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.Function;
 
 /**
- * The right to use a directory: whoever writes to one that holds what binds a replica has to be alone there. For any
- * thread.
+ * A lock on a directory. A directory that holds a replica's binding records must have only one writer. Any thread may
+ * use the lock.
  *
- * <p>Locks of files hold between processes, and go with the process, however it ends. Within this process a system
- * property for each directory is asked first, and not only for a better message: on POSIX systems, closing any channel to
- * the file, also that of an attempt that failed, would give up the lock of whoever holds it. A static field would not do:
- * two applications in one server each have their own copy of this class.
+ * <p>File locks work across processes, and are released with the process, however it ends. Within this process a system
+ * property for each directory is checked first, and not only for a better message: on POSIX systems, closing any
+ * channel to the file, even after a failed attempt, would release the holder's lock. A static field would not do: two
+ * applications in one server each have their own copy of this class.
  */
 public final class DirectoryLock implements Closeable {
     /** What the name of a directory's property starts with; the path of the locked file follows. */
@@ -31,16 +31,17 @@ public final class DirectoryLock implements Closeable {
     /**
      * Takes the lock of a directory that exists.
      *
-     * @param name that of the file that is locked; it is made if it is not there, and stays
-     * @param inUse makes what is thrown if somebody has it, of who that is, as the beginning of a sentence
-     * @throws IOException if somebody has it, or the file cannot be made
+     * @param name the name of the lock file, which is created if missing and never deleted
+     * @param inUse creates the exception for a lock that is already held; its argument names the holder, worded to
+     *     start a sentence
+     * @throws IOException if the lock is already held, or the file cannot be made
      */
     public static DirectoryLock take(Path directory, String name, Function<String, ? extends IOException> inUse)
             throws IOException {
         return take(directory, name, false, inUse);
     }
 
-    /** Takes the lock of a directory whose file exists, to read: other processes may do the same. Writes nothing. */
+    /** Takes a read lock, which other processes may share. The lock file has to exist. Writes nothing. */
     public static DirectoryLock takeToRead(Path directory, String name, Function<String, ? extends IOException> inUse)
             throws IOException {
         return take(directory, name, true, inUse);
@@ -79,7 +80,7 @@ public final class DirectoryLock implements Closeable {
         }
     }
 
-    /** Gives it back; again: no effect. */
+    /** Releases the lock. Further calls do nothing. */
     @Override
     public void close() throws IOException {
         if (channel.isOpen()) {

@@ -1,6 +1,6 @@
 package dev.quorate.crypto;
 
-/** A key is not one of its scheme, or is one that must not be used. */
+/** A key is invalid for its scheme, or must not be used. */
 public final class InvalidKeyException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -21,7 +21,7 @@ import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
- * Key files as everyone knows them: PEM around PKCS#8, so that {@code openssl pkey -in FILE -text} shows them.
+ * Key files in the standard format: PEM around PKCS#8, so that {@code openssl pkey -in FILE -text} shows them.
  *
  * <p>Only Ed25519 keys are read and written; the scheme's name is that of {@link SignatureScheme#DEFAULT}.
  */
@@ -54,8 +54,8 @@ public final class KeyFiles {
     }
 
     /**
-     * Whether others than the owner may reach {@code file}; false where files have no permissions. What belongs to root may
-     * be read by its group: so a secret is mounted into a container that runs as another user.
+     * Whether anyone but the owner can access {@code file}; false where files have no permissions. A file owned by root
+     * may be group-readable, because that is how a secret is mounted into a container that runs as another user.
      */
     public static boolean isExposed(Path file) throws IOException {
         return PrivateFiles.hasPermissions(file)
@@ -95,7 +95,7 @@ public final class KeyFiles {
     }
 
     /**
-     * The PKCS#8 encoding of {@code key}, for providers of the Java platform. The caller's to erase.
+     * The PKCS#8 encoding of {@code key}, for providers of the Java platform. The caller has to erase it.
      *
      * @throws IllegalArgumentException if it is not a key of {@link SignatureScheme#DEFAULT}
      */

@@ -19,8 +19,8 @@ public final class PrivateFiles {
     private PrivateFiles() {}
 
     /**
-     * Whether a file or a directory exists. Unlike {@link Files#exists}, it throws if nobody can tell, after an error of the
-     * disk or without the permission to look: a file that is taken for missing might be made anew.
+     * Whether a file or a directory exists. Unlike {@link Files#exists}, it throws if the answer is unknown, after a
+     * disk error or without permission to look: a file mistaken for missing might be recreated.
      */
     public static boolean exists(Path path) throws IOException {
         try {
@@ -31,7 +31,9 @@ public final class PrivateFiles {
         }
     }
 
-    /** Puts {@code bytes} in the place of {@code file}: after a crash it has the old content or the new, whole. */
+    /**
+     * Replaces the content of {@code file} atomically: after a crash it has either the old content or {@code bytes}.
+     */
     public static void replace(Path file, byte[] bytes) throws IOException {
         Path aside = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(aside);
@@ -47,7 +49,7 @@ public final class PrivateFiles {
         syncDirectory(file.toAbsolutePath().getParent());
     }
 
-    /** Makes sure of a file that was written without {@link #replace}, and of its name. */
+    /** Syncs a file that was written without {@link #replace}, and its directory entry. */
     public static void sync(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
@@ -87,7 +89,10 @@ public final class PrivateFiles {
         }
     }
 
-    /** What gives a new file or directory its permissions from the first instant; nothing where there are none. */
+    /**
+     * The attributes that set a file's or directory's permissions on creation; empty if the file system has no
+     * permissions.
+     */
     public static FileAttribute<?>[] ownerOnly(Path path, String permissions) {
         return hasPermissions(path)
                 ? new FileAttribute<?>[] {
@@ -101,7 +106,7 @@ public final class PrivateFiles {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** What went wrong, for people: the message of many exceptions is only the name of a file. */
+    /** A human-readable description of the error: the message of many exceptions is only a file name. */
     public static String explain(IOException e) {
         if (e instanceof AccessDeniedException denied) {
             return "access to " + denied.getFile() + " was denied to user " + System.getProperty("user.name")

@@ -7,9 +7,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A secret that two members derive from their key pairs, and nobody else knows. With it one shows the other that it said
- * something, for a hundredth of what a signature costs. A third party cannot be convinced by it, since either of the two may
- * have made it. Thread-safe.
+ * A secret that two members derive from their key pairs, and nobody else knows. It lets one authenticate a message to
+ * the other, at a hundredth of the cost of a signature. A tag proves nothing to a third party, since either member
+ * could have made it. Thread-safe.
  */
 public final class SharedKey {
     /** The length of a tag. */
@@ -32,12 +32,12 @@ public final class SharedKey {
         this.key = new SecretKeySpec(secret.toArray(), ALGORITHM);
     }
 
-    /** What shows the other one that the owner of this key vouches for {@code content}. */
+    /** A tag that proves to the other member that this key's owner vouches for {@code content}. */
     public byte[] tag(Digest content) {
         return Arrays.copyOf(mac(content), TAG_BYTES);
     }
 
-    /** Whether the tag at {@code index} of a row of tags is the one for {@code content}; takes as long for any other. */
+    /** Whether the tag at {@code index} of a row of tags is the one for {@code content}; runs in constant time. */
     public boolean verify(Digest content, Bytes tags, int index) {
         byte[] right = mac(content);
         int difference = 0;

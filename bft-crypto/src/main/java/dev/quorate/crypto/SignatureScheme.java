@@ -34,8 +34,9 @@ public interface SignatureScheme {
     SignatureVerifier verifier(PublicKey key) throws InvalidKeyException;
 
     /**
-     * The secret that the owner of {@code own} shares with the owner of {@code other}, who gets the same one from the other
-     * halves of the two key pairs. Empty if the scheme's keys are not fit for that: then everything is shown by signatures.
+     * The secret that the owner of {@code own} shares with the owner of {@code other}, who gets the same one from the
+     * other halves of the two key pairs. Empty if the scheme's keys do not support this: then everything is
+     * authenticated by signatures.
      */
     default Optional<SharedKey> sharedKey(PrivateKey own, PublicKey other) throws InvalidKeyException {
         return Optional.empty();

@@ -4,6 +4,6 @@ package dev.quorate.crypto;
 public interface SignatureVerifier {
     PublicKey publicKey();
 
-    /** Whether {@code signature} is one over {@code message}. False, never an exception, for any malformed input. */
+    /** Whether {@code signature} is valid for {@code message}. False, never an exception, for any malformed input. */
     boolean verify(byte[] message, byte[] signature);
 }
