@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
  * The bytes that a USIG certifies. Every USIG that can choose what it signs should sign these.
  *
  * <p>They hold the domain tag {@value #DOMAIN}, the epoch, the counter and the message's digest: 64 bytes, each part at
- * a fixed place, so that no two identifiers have the same. They do not name cluster, message type, view or sender: the
- * digest is that of the bytes which the protocol would otherwise sign, and those name them.
+ * a fixed place, so that no two identifiers have the same bytes. They do not name cluster, message type, view or
+ * sender: the digest is that of the bytes which the protocol would otherwise sign, and those name them.
  */
 public final class CertifiedBytes {
-    /** What tells a USIG's certificate from any other signature by the same key. */
+    /** Distinguishes a USIG's certificate from any other signature by the same key. */
     public static final String DOMAIN = "quorate-usig-v1";
 
     public static final int LENGTH = 64;

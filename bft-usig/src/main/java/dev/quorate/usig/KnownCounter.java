@@ -5,7 +5,7 @@ package dev.quorate.usig;
  * {@link UsigDurability#LOG} it is where the counter is kept.
  *
  * @param epoch the USIG's epoch that the log is in; at least 0
- * @param counter the last counter of that epoch in the log, 0 when the log knows that the epoch has begun and no more
+ * @param counter the last counter of that epoch in the log, 0 when the log shows only that the epoch has begun
  */
 public record KnownCounter(long epoch, long counter) {
     public KnownCounter {

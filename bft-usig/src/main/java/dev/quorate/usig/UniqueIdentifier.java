@@ -5,7 +5,7 @@ import dev.quorate.crypto.Bytes;
 /**
  * A unique identifier (UI): what a USIG gives out for one message (Veronese et al. 2013, section 4.1).
  *
- * <p>Whoever decodes one from outside checks {@link #isWellFormed} first.
+ * <p>Check {@link #isWellFormed} first when decoding untrusted input.
  *
  * @param epoch the USIG's epoch: a USIG that lost its counter starts a new one, with a new key; at least 0
  * @param counter 1 for the first message of an epoch, then consecutive
@@ -36,8 +36,8 @@ public record UniqueIdentifier(long epoch, long counter, Bytes certificate) {
     }
 
     /**
-     * Where a message stands in everything that its sender says with its USIGs: first by epoch, then by counter. In epoch 0
-     * this is the counter.
+     * The message's position among all that its sender certifies with its USIGs: first by epoch, then by counter. In
+     * epoch 0 this is the counter.
      */
     public long place() {
         return epoch << COUNTER_BITS | counter;

@@ -24,11 +24,11 @@ import java.util.List;
  * then it needs a new epoch. The runtime of {@code bft-transport} keeps the messages of the first step beside the USIG
  * instead of in the log, and does not sync them: that is enough after a kill, and not always after a loss of power.
  *
- * <p>With {@link UsigDurability#LOG} it writes message and identifier together and lets neither out before both are
+ * <p>With {@link UsigDurability#LOG} it writes message and identifier together and sends neither before both are
  * synced; before its first identifier of an epoch it syncs {@code (epoch, lastCounter)}.
  *
- * <p>One caller at a time, because the order of the counters is state of the protocol. A second one at the same time gets
- * {@link IllegalStateException}, or waits; no counter is repeated or skipped by it.
+ * <p>One caller at a time, because the order of the counters is state of the protocol. A concurrent caller gets
+ * {@link IllegalStateException}, or waits; no counter is repeated or skipped as a result.
  */
 public interface Usig extends AutoCloseable {
     /** Stays the same while this is open. */
@@ -40,40 +40,42 @@ public interface Usig extends AutoCloseable {
     long lastCounter();
 
     /**
-     * Gives {@code message} the next counter. After any exception but the one for too many unconfirmed identifiers, this
-     * object gives out no more; what {@link #lastCounter} is when it is opened again tells whether the counter moved.
+     * Gives {@code message} the next counter. After any exception but the one for too many unconfirmed identifiers,
+     * this object issues no more identifiers. After reopening, {@link #lastCounter} tells whether the counter moved.
      *
      * @param message the digest of everything that the identifier has to bind, cluster, message type, view and sender
      *     included
      * @throws IllegalStateException if {@link #maxUnconfirmed} identifiers are unconfirmed: the counter has not moved
-     * @throws IOException if the device does not answer or cannot store the counter, for which an interrupt of the
-     *     calling thread may be the reason: the replica stops
+     * @throws IOException if the device does not answer or cannot store the counter, possibly because the calling
+     *     thread was interrupted: the replica stops
      */
     UniqueIdentifier createUi(Digest message) throws IOException;
 
     /**
-     * Gives out again every identifier of this epoch above {@code counter}, in order: the same counters for the same
-     * messages, with certificates that verify.
+     * Reissues every identifier of this epoch above {@code counter}, in order: the same counters for the same messages,
+     * with certificates that verify.
      *
      * @throws IllegalArgumentException if {@code counter} is above {@link #lastCounter} or below {@link #lastConfirmed}
      */
     List<IssuedUi> certificatesAfter(long counter) throws IOException;
 
     /**
-     * Says that the caller has all identifiers up to {@code counter} on its disk. A lower one than before changes
-     * nothing. It may be forgotten by a crash.
+     * Confirms that the caller has all identifiers up to {@code counter} on its disk. A lower counter than before
+     * changes nothing. A crash may lose the confirmation.
      *
      * @throws IllegalArgumentException if there is no such counter yet
      */
     void confirm(long counter) throws IOException;
 
-    /** The highest counter known to be confirmed; what comes after it can be had again. At most {@link #lastCounter}. */
+    /** The highest counter known to be confirmed; later identifiers can be reissued. At most {@link #lastCounter}. */
     long lastConfirmed();
 
     /** How many identifiers may be unconfirmed at once; at least 1. */
     int maxUnconfirmed();
 
-    /** Lets others open it. What is unconfirmed stays available. Again: no effect. */
+    /**
+     * Releases the USIG so that others can open it. Unconfirmed identifiers stay available. Further calls do nothing.
+     */
     @Override
     void close() throws IOException;
 }

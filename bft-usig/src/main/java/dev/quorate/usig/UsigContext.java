@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where one USIG lives, and how it is set.
+ * Where one USIG lives, and how it is configured.
  *
  * @param directory holds its state, or the description of its device; each USIG has one of its own
  * @param settings of its provider, from the cluster's configuration: the same for every replica

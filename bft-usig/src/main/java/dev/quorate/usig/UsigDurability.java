@@ -3,14 +3,14 @@ package dev.quorate.usig;
 /** What becomes of a USIG's counter when the replica, or its machine, restarts. */
 public enum UsigDurability {
     /**
-     * The USIG keeps the counter itself, and gives out again whatever was not confirmed. No identifier leaves it before
-     * that survives a loss of power.
+     * The USIG keeps the counter itself, and can reissue unconfirmed identifiers. It returns an identifier only once
+     * the identifier would survive a loss of power.
      */
     DURABLE,
 
     /**
-     * The counter is the tail of the replica's synced log, which tells it to {@link UsigProvider#open}. Right only for a
-     * replica that lets no identifier out before it is synced: an identifier that was not synced then never existed.
+     * The counter is the tail of the replica's synced log, and is passed to {@link UsigProvider#open}. Correct only for
+     * a replica that sends no identifier before it is synced: an identifier that was not synced then never existed.
      */
     LOG,
 

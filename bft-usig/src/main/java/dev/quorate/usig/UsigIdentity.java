@@ -6,15 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Who a USIG is in one epoch, as far as others need to know to verify its identifiers. Public.
+ * The public identity of a USIG in one epoch: what other replicas need to verify its identifiers.
  *
  * @param provider the name of its {@link UsigProvider}, which knows how to read the rest: 1 to 64 of a–z, 0–9 and
  *     hyphens, not beginning with a hyphen
  * @param epoch see {@link UniqueIdentifier#epoch()}
  * @param key what verifies its certificates: a public key, or the name of a shared secret; 1 to
  *     {@value #MAX_KEY_BYTES} bytes
- * @param attestation proof that the key lives in a trusted counter, by a third party or by the one that the others know; empty
- *     where there is none, at most {@value #MAX_ATTESTATION_BYTES} bytes
+ * @param attestation proof that the key lives in a trusted counter, by a third party or by the USIG that the other
+ *     replicas already know; empty where there is none, at most {@value #MAX_ATTESTATION_BYTES} bytes
  */
 public record UsigIdentity(String provider, long epoch, Bytes key, Bytes attestation) {
     public static final int MAX_KEY_BYTES = 4096;
@@ -49,7 +49,7 @@ public record UsigIdentity(String provider, long epoch, Bytes key, Bytes attesta
         return Bytes.wrap(out.array());
     }
 
-    /** The identity that {@link #encode} made these bytes of; throws {@link IllegalArgumentException} for any others. */
+    /** Decodes the output of {@link #encode}; throws {@link IllegalArgumentException} for any other bytes. */
     public static UsigIdentity decode(Bytes encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded.toArray());
         String provider = new String(take(in, 1).toArray(), StandardCharsets.ISO_8859_1);

@@ -11,15 +11,15 @@ import java.util.ServiceConfigurationError;
  * One kind of USIG, found through {@link java.util.ServiceLoader} by its name in the cluster configuration. It has a public
  * constructor without parameters. Thread-safe.
  *
- * <p>Settings that it does not know, and values that make no sense, are an {@link IllegalArgumentException} in every
- * method that takes a context.
+ * <p>Unknown settings and invalid values cause an {@link IllegalArgumentException} in every method that takes a
+ * context.
  */
 public interface UsigProvider {
     /** Unique and stable, as {@link UsigIdentity#provider()} has it: it is written into configurations. */
     String name();
 
     /**
-     * Makes the USIG of one replica, at counter 0 of {@code epoch}, and returns what the others have to know of it.
+     * Makes the USIG of one replica, at counter 0 of {@code epoch}, and returns its identity for the other replicas.
      *
      * @param epoch 0 for a replica of a new cluster; higher than any that the cluster has accepted for this replica, if
      *     it lost its USIG's directory
@@ -28,8 +28,8 @@ public interface UsigProvider {
     UsigIdentity init(UsigContext context, long epoch) throws IOException;
 
     /**
-     * Makes the USIGs of a new cluster, one for each context, in epoch 0. A kind whose USIGs share a secret makes it
-     * here; to add a replica later, such a kind says which file to copy first.
+     * Makes the USIGs of a new cluster, one for each context, in epoch 0. A provider whose USIGs share a secret makes
+     * it here; to add a replica later, such a provider documents which file to copy first.
      */
     default List<UsigIdentity> initAll(List<UsigContext> contexts) throws IOException {
         List<UsigIdentity> identities = new ArrayList<>();
@@ -40,8 +40,8 @@ public interface UsigProvider {
     }
 
     /**
-     * Throws away counter and key, in whatever state they are, and begins {@code epoch} with a new key. What was given
-     * out before stays valid until the others have accepted the new identity.
+     * Throws away counter and key, in whatever state they are, and begins {@code epoch} with a new key. Identifiers
+     * issued earlier stay valid until the others have accepted the new identity.
      *
      * @param epoch higher than any that the cluster has accepted for this replica
      * @throws IllegalArgumentException if the USIG has reached {@code epoch} already
@@ -51,22 +51,24 @@ public interface UsigProvider {
     /**
      * Opens a USIG for the only caller that may use it.
      *
-     * @param known what the replica's synced log knows; empty if it has never known anything
-     * @throws UsigStateException if it cannot be trusted to go on where it was. It never starts again by itself
+     * @param known what the replica's synced log knows; empty if it has never recorded a counter
+     * @throws UsigStateException if the USIG cannot be trusted to resume where it stopped. It never starts over by
+     *     itself
      */
     Usig open(UsigContext context, Optional<KnownCounter> known) throws IOException;
 
     /**
      * A verifier for identifiers of {@code identity}, which may be that of any replica.
      *
-     * @param context the verifying replica's own: a kind with shared secrets finds them there
+     * @param context the verifying replica's own: a provider with shared secrets finds them there
      * @throws IllegalArgumentException if the identity is not a valid one of this kind, or its attestation is not enough
      */
     UsigVerifier verifier(UsigContext context, UsigIdentity identity) throws IOException;
 
     /**
-     * Whether a replica that has lost its memory may go on as {@code now}, which it names itself. A kind that protects against
-     * replicas that are taken over has to make sure that this is a trusted counter, too, and not a key that the replica made.
+     * Whether a replica that has lost its memory may continue as {@code now}, an identity that it presents itself. A
+     * provider that protects against compromised replicas has to make sure that this is a trusted counter, too, and not
+     * a key that the replica made.
      *
      * <p>All replicas have to decide alike: this depends on the identities and the settings alone. False, never an exception,
      * for anything malformed.

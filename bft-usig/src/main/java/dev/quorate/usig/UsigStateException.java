@@ -2,7 +2,7 @@ package dev.quorate.usig;
 
 import java.io.IOException;
 
-/** A USIG cannot be opened, or not be made, in the state that it is in. The message says what to do about it. */
+/** A USIG cannot be opened or created in its current state. The message says what to do about it. */
 public final class UsigStateException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -24,7 +24,7 @@ public final class UsigStateException extends IOException {
         LOG_LOST,
         /** The state is sound but does not fit the settings, or the keys beside it. */
         MISMATCH,
-        /** Others than the owner may read a secret. */
+        /** Users other than the owner can read a secret. */
         EXPOSED
     }
 

@@ -27,8 +27,8 @@ import javax.crypto.spec.SecretKeySpec;
  * The USIG {@code hmac}: certificates are HMAC-SHA256 under a secret that all USIGs of the cluster share (Veronese et al.
  * 2013, section 4.2.1). The cheapest, and the weakest: whoever gets the secret, from any replica, can forge for all.
  *
- * <p>The secret is in {@code usig.secret} in each directory. {@link #initAll} gives all the same; before a replica is
- * added later, that file is copied into its directory.
+ * <p>The secret is in {@code usig.secret} in each directory. {@link #initAll} gives every USIG the same secret; before
+ * a replica is added later, that file is copied into its directory.
  */
 public final class HmacUsigProvider extends SoftwareUsigProvider {
     public static final String NAME = "hmac";
@@ -49,7 +49,7 @@ public final class HmacUsigProvider extends SoftwareUsigProvider {
         super(NAME);
     }
 
-    /** Besides what it does anyway, puts the same secret into every directory: that of the first, if it has one. */
+    /** Also puts the same secret into every directory: the first directory's secret, if it has one. */
     @Override
     public List<UsigIdentity> initAll(List<UsigContext> contexts) throws IOException {
         List<UsigIdentity> identities = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class HmacUsigProvider extends SoftwareUsigProvider {
         byte[] secret = readSecret(context.directory());
         byte[] instance = instance(identity);
         if (!identity.key().equals(identityKey(secret, instance))) {
-            throw new IllegalArgumentException("a USIG identity that was made with another secret than that in "
+            throw new IllegalArgumentException("a USIG identity that was made with a secret other than the one in "
                     + context.directory() + ": all replicas need the same " + SECRET_FILE);
         }
         SecretKeySpec key = new SecretKeySpec(secret, ALGORITHM);
@@ -185,7 +185,7 @@ public final class HmacUsigProvider extends SoftwareUsigProvider {
         }
         throw new UsigStateException(
                 Reason.MISMATCH,
-                file + " is damaged: it has " + 2 * SECRET_BYTES + " hexadecimal digits, the same at every replica."
+                file + " is damaged: it needs " + 2 * SECRET_BYTES + " hexadecimal digits, the same at every replica."
                         + " Copy it from another replica");
     }
 }

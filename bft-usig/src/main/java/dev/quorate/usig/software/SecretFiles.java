@@ -18,7 +18,7 @@ final class SecretFiles {
         }
         if (KeyFiles.isExposed(file)) {
             throw new UsigStateException(
-                    Reason.EXPOSED, "others than the owner may read " + file + ": chmod 600 it, and consider new keys");
+                    Reason.EXPOSED, "other users can read " + file + ": chmod 600 it, and consider new keys");
         }
     }
 }

@@ -98,8 +98,8 @@ final class SoftwareUsig implements Usig {
         try {
             requireUsable();
             if (counter < confirmed || counter > last()) {
-                throw new IllegalArgumentException("the USIG can give out again what is after counter " + confirmed
-                        + " and up to " + last() + "; asked for what is after " + counter);
+                throw new IllegalArgumentException("the USIG can reissue identifiers after counter " + confirmed
+                        + " and up to " + last() + "; asked for those after " + counter);
             }
             List<IssuedUi> issued = new ArrayList<>();
             long next = confirmed;

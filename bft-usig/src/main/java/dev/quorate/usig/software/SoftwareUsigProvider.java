@@ -118,7 +118,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
                 who -> new UsigStateException(
                         Reason.IN_USE,
                         who + " has the USIG in " + real + " open. Each replica needs a USIG directory of its own; if"
-                                + " this one's replica is still running, stop it first"));
+                                + " the replica that uses it is still running, stop it first"));
     }
 
     private Usig openKept(Path directory, StateHeader header, Optional<KnownCounter> known, DirectoryLock lock)
@@ -193,7 +193,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
                     "the USIG in " + directory + " keeps its counter '"
                             + header.mode().configName()
                             + "', and the setting is now '" + mode.configName()
-                            + "': set it back, or begin a new epoch, which is when it may change");
+                            + "': set it back, or begin a new epoch to change it");
         }
     }
 

@@ -47,7 +47,7 @@ record StateHeader(
         ByteBuffer in = ByteBuffer.wrap(block);
         if (in.getInt(CHECKED_BYTES) != checksum(block) || in.getLong() != MAGIC) {
             throw new UsigStateException(
-                    Reason.CORRUPT, where + " is damaged, or no state of a USIG. " + StateFile.ADVICE);
+                    Reason.CORRUPT, where + " is damaged, or is not a USIG state file. " + StateFile.ADVICE);
         }
         RecordPlaces places = places(in.getInt(), where);
         try {

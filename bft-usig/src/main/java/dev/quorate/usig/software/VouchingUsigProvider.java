@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * The USIG {@code ed25519} for a process that its replica cannot read: its first key vouches for those of all later epochs.
- * So others know a new identity from a key that a replica has made itself.
+ * The USIG {@code ed25519} for a process that its replica cannot read: its first key vouches for those of all later
+ * epochs. This lets other replicas distinguish a new identity from a key that a replica has made itself.
  *
  * <p>The first key is kept as long as the directory. Thus one signature is enough, whichever epoch the others know, and however
  * many have begun since. The attestation of a later identity is epoch (8 bytes) and key of the first one, and the signature.
@@ -26,7 +26,7 @@ public final class VouchingUsigProvider extends Ed25519UsigProvider {
     @Override
     public UsigVerifier verifier(UsigContext context, UsigIdentity identity) {
         if (!identity.attestation().isEmpty() && !isVouchedFor(identity)) {
-            throw new IllegalArgumentException("a USIG identity for which no other one vouches as it says");
+            throw new IllegalArgumentException("a USIG identity whose attestation is invalid");
         }
         return super.verifier(
                 context, new UsigIdentity(identity.provider(), identity.epoch(), identity.key(), Bytes.EMPTY));
