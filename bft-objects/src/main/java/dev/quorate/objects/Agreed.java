@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * What the replicas agreed on for the call that an object is executing: use it where other programs ask the machine. An object
- * gets it in its constructor:
+ * What the replicas agreed on for the call that an object is executing: use it instead of local sources such as the
+ * clock. An object gets it in its constructor:
  *
  * <pre>{@code
  * final class Tickets implements TicketOffice {
@@ -32,8 +32,8 @@ public interface Agreed {
     Instant time();
 
     /**
-     * Random numbers: the same at every replica, others in each call. Clients cannot foresee them, but a faulty primary can
-     * choose them: not for lotteries.
+     * Random numbers: the same at every replica, different in each call. Clients cannot foresee them, but a faulty
+     * primary can choose them: not for lotteries.
      */
     RandomGenerator random();
 
@@ -43,7 +43,7 @@ public interface Agreed {
     /**
      * What {@link ObjectService#predicting} predicted for this call; empty if that failed.
      *
-     * @param type the one that was given there
+     * @param type the type that was passed to {@code predicting}
      */
     <P> Optional<P> prediction(Class<P> type);
 }

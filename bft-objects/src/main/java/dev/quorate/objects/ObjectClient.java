@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionException;
  * Everything else, such as too few replicas that answer, is an {@link InvocationException}, which tells whether the call may have
  * been executed.
  *
- * <p>A method that returns a {@link CompletableFuture} returns at once, and the future ends in the same ways. No call that waits
- * may be made on the thread that completes one.
+ * <p>A method that returns a {@link CompletableFuture} returns at once, and the future ends in the same ways. Never
+ * make a blocking call on the thread that completes such a future.
  */
 public final class ObjectClient {
     private ObjectClient() {}
@@ -35,15 +35,15 @@ public final class ObjectClient {
     /**
      * A proxy of an object.
      *
-     * @throws UnfitException if the interface cannot be called; names each method that is in the way
+     * @throws UnfitException if the interface cannot be called; names each offending method
      */
     public static <T> T of(Class<T> type, BftClient client) {
         return of(type, type, client);
     }
 
     /**
-     * A proxy of an object through another interface, whose methods return futures of what the object's own return. It may leave
-     * methods out, and declares no exceptions.
+     * A proxy of an object through another interface, whose methods return futures of what the object's own methods
+     * return. It may leave methods out, and declares no exceptions.
      *
      * <pre>{@code
      * public interface AccountsLater {

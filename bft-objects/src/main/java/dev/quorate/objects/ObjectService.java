@@ -42,10 +42,10 @@ import java.util.random.RandomGenerator;
  * accounts.deposit("ann", 100);
  * }</pre>
  *
- * <p>The object's state is what its fields hold, except {@code transient} ones. One thread at a time calls it, so it needs no
- * locks. What its methods take, return and throw, and what its fields hold, has to be of types that can be written equally on
- * every machine: numbers, text, time, {@code byte[]}, enums, records, and collections, maps and {@code Optional} of these. What
- * cannot is refused when the service is made.
+ * <p>The object's state is what its fields hold, except {@code transient} ones. One thread at a time calls it, so it
+ * needs no locks. What its methods take, return and throw, and what its fields hold, has to be of types that can be
+ * written identically on every machine: numbers, text, time, {@code byte[]}, enums, records, and collections, maps and
+ * {@code Optional} of these. Other types are refused when the service is made.
  *
  * <p>Clients' arguments are bounded by {@code maxOperationBytes} and read strictly by their declared types, through the constructors
  * of records.
@@ -70,7 +70,7 @@ public final class ObjectService implements ReplicatedService {
      *
      * @param type the interface that clients call
      * @param object makes one in its initial state: once now, and again for each state that is restored
-     * @throws UnfitException if it cannot be replicated; the message names each method and field that is in the way
+     * @throws UnfitException if it cannot be replicated; the message names each offending method and field
      */
     public static <T> ObjectService of(Class<T> type, Supplier<? extends T> object) {
         return new ObjectService().and(type, object);
@@ -82,7 +82,7 @@ public final class ObjectService implements ReplicatedService {
     }
 
     /**
-     * Replicates another object beside those that are there. Only before the service starts.
+     * Replicates another object alongside the existing ones. Call only before the service starts.
      *
      * <pre>{@code
      * ObjectService.of(Accounts.class, Ledger::new).and(Rates.class, RateTable::new)
@@ -99,15 +99,15 @@ public final class ObjectService implements ReplicatedService {
         return this;
     }
 
-    /** The same for an object that needs what {@link Agreed} has. */
+    /** The same for an object that needs the {@link Agreed} values. */
     public <T> ObjectService and(Class<T> type, Function<? super Agreed, ? extends T> object) {
         Supplier<T> objects = () -> object.apply(call);
         return and(type, objects);
     }
 
     /**
-     * Has the objects find something from outside in {@link Agreed#prediction}: an exchange rate, a measurement. The primary
-     * predicts it once for a batch of calls, and the other replicas accept or refuse it.
+     * Gives the objects an external value through {@link Agreed#prediction}: an exchange rate, a measurement. The
+     * primary predicts it once for a batch of calls, and the other replicas accept or refuse it.
      *
      * <pre>{@code
      * ObjectService.of(Exchange.class, Market::new)
@@ -116,7 +116,7 @@ public final class ObjectService implements ReplicatedService {
      *
      * @param type of what is predicted: a record, say
      * @param predict called at the primary; has to return at once
-     * @param accepts called at the others; has to leave room for what clocks and networks do
+     * @param accepts called at the others; has to allow for clock skew and network delay
      */
     public <P> ReplicatedService predicting(
             Class<P> type, Supplier<? extends P> predict, Predicate<? super P> accepts) {
@@ -200,7 +200,7 @@ public final class ObjectService implements ReplicatedService {
         }
     }
 
-    /** What the objects say about themselves. */
+    /** The objects' own string representations. */
     @Override
     public String toString() {
         return objects.toString();

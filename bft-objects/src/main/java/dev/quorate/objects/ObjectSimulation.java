@@ -27,8 +27,9 @@ import java.util.random.RandomGenerator;
  * }
  * }</pre>
  *
- * <p>Clients call all methods, with arguments of few values. It fails if replicas come to different states or results, if a client is
- * told something else than the object answers by itself, or if a {@link ReadOnly} method changes anything.
+ * <p>Clients call all methods, with arguments drawn from a few values. The simulation fails if replicas come to
+ * different states or results, if a client's result differs from the unreplicated object's, or if a {@link ReadOnly}
+ * method changes anything.
  */
 public final class ObjectSimulation {
     private ObjectSimulation() {}
@@ -38,7 +39,7 @@ public final class ObjectSimulation {
         return of(() -> ObjectService.of(type, object));
     }
 
-    /** Simulates an object that needs what {@link Agreed} has. */
+    /** Simulates an object that needs the {@link Agreed} values. */
     public static <T> Simulation of(Class<T> type, Function<? super Agreed, ? extends T> object) {
         return of(() -> ObjectService.of(type, object));
     }
@@ -58,14 +59,14 @@ public final class ObjectSimulation {
     }
 
     /**
-     * The same with calls of your own, one at a time, instead of any:
+     * The same with calls of your own, one at a time, instead of random ones:
      *
      * <pre>{@code
      * ObjectSimulation.of(Accounts.class, () -> ObjectService.of(Accounts.class, Ledger::new),
      *         (accounts, random) -> accounts.deposit("ann", random.nextInt(3)))
      * }</pre>
      *
-     * @param call makes one call, drawn from the random numbers alone; nothing after it is done
+     * @param call makes one call, drawn from the random numbers alone; code after that call does not run
      */
     public static <T> Simulation of(
             Class<T> type,

@@ -65,7 +65,7 @@ final class Signature {
     /** All methods of an interface, by name. Throws an {@link UnfitException} that names every one that cannot be called. */
     static List<Signature> of(Class<?> type) {
         if (!type.isInterface()) {
-            throw new UnfitException(type.getSimpleName() + " is not an interface: clients need one, to call");
+            throw new UnfitException(type.getSimpleName() + " is not an interface: clients can only call interfaces");
         }
         List<Signature> signatures = new ArrayList<>();
         List<String> mistakes = new ArrayList<>();

@@ -52,7 +52,7 @@ final class StateFields {
 
     private void add(StateField field) {
         if (fields.putIfAbsent(field.name(), field) != null) {
-            throw new UnfitException("a class above has a field with this name, too: give it another one");
+            throw new UnfitException("a superclass has a field with the same name: rename one");
         }
     }
 
@@ -67,7 +67,7 @@ final class StateFields {
         } else if (Modifier.isTransient(modifiers) || field.getType() == Agreed.class) {
             return Optional.empty();
         } else if (field.isSynthetic()) {
-            throw new UnfitException("its class refers to what is around it: make it a static or top-level class");
+            throw new UnfitException("its class captures its enclosing scope: make it a static or top-level class");
         }
         Access.open(field);
         boolean isFinal = Modifier.isFinal(modifiers);
@@ -75,7 +75,7 @@ final class StateFields {
                 Collection.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType());
         if (isContainer) {
             if (!isFinal) {
-                throw new UnfitException("make it final: a restored object fills the collection that is there");
+                throw new UnfitException("make it final: a restored object fills the existing collection");
             }
             return container(field, StateField.get(field, example));
         }

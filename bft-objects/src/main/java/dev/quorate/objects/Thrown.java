@@ -48,11 +48,11 @@ final class Thrown {
         if (constructor == null) {
             throw new UnfitException(
                     type.getSimpleName() + " has no constructor that takes its message, its fields in their"
-                            + " order, or its message and its fields: a client could not be given it");
+                            + " order, or its message and its fields: a client could not recreate it");
         }
         if (hasMessage && !PROBE.equals(create(PROBE, samples()).getMessage())) {
             throw new UnfitException(
-                    type.getSimpleName() + " makes a message of what it is given: let it keep that in a field,"
+                    type.getSimpleName() + " builds its message from an argument: keep that in a field,"
                             + " from which a client can make it again");
         }
     }

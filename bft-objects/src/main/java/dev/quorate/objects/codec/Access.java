@@ -3,7 +3,7 @@ package dev.quorate.objects.codec;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.InaccessibleObjectException;
 
-/** Opens what is not public to reflection. */
+/** Makes non-public members accessible to reflection. */
 public final class Access {
     private Access() {}
 

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  * @param <T> the type
  */
 public interface Codec<T> {
-    /** Writes a value. Throws an {@link IllegalStateException} for one that could not be read as what it was. */
+    /** Writes a value. Throws an {@link IllegalStateException} for one that could not be read back unchanged. */
     void write(T value, CodedOutputStream out) throws IOException;
 
     /** Reads a value. Takes no more memory than a small multiple of what is left to read. */
@@ -27,7 +27,7 @@ public interface Codec<T> {
     /** Whether a value never changes once it is made. */
     boolean isConstant();
 
-    /** One of the few values that a simulation uses, so that they come back. */
+    /** A value for a simulation, drawn from a small set so that values repeat. */
     T sample(RandomGenerator random);
 
     /**

@@ -45,8 +45,8 @@ public final class Codecs {
      * The codec of a type as it is declared: records, enums, sealed interfaces of these, numbers, text, time, {@code byte[]},
      * and collections, maps and {@code Optional} of all that.
      *
-     * @throws UnfitException if values of that type cannot be written, or not equally everywhere; says which part, and what to
-     *     use instead
+     * @throws UnfitException if values of that type cannot be written, or not identically everywhere; says which part,
+     *     and what to use instead
      */
     public static Codec<Object> of(Type type) {
         return new Codecs(List.of()).codec(type);
@@ -57,11 +57,11 @@ public final class Codecs {
         return cast(of((Type) type));
     }
 
-    /** The codec of what a container of this declared type contains. */
+    /** The codec for the elements of a container of this declared type. */
     public static Codec<Object> ofElements(Type type) {
         Codecs codecs = new Codecs(List.of());
         if (!(type instanceof ParameterizedType generic)) {
-            throw new UnfitException("it does not say of what: declare it with its type arguments");
+            throw new UnfitException("it is a raw type: declare it with its type arguments");
         }
         Type[] arguments = generic.getActualTypeArguments();
         return arguments.length == 1
@@ -82,7 +82,7 @@ public final class Codecs {
         } else if (type instanceof TypeVariable<?> variable && variables.containsKey(variable)) {
             return codec(variables.get(variable));
         }
-        throw new UnfitException(type.getTypeName() + " leaves open what it is: name a type");
+        throw new UnfitException(type.getTypeName() + " is not a concrete type: name a type");
     }
 
     private Codec<Object> of(Class<?> type, Type[] arguments) {
@@ -97,7 +97,7 @@ public final class Codecs {
             return nullable(sealed(type));
         } else if (type.getTypeParameters().length != arguments.length) {
             throw new UnfitException(
-                    type.getSimpleName() + " does not say of what: declare it with its type arguments");
+                    type.getSimpleName() + " is a raw type: declare it with its type arguments");
         } else if (type == Optional.class) {
             return nullable(optional(codec(arguments[0])));
         } else if (Collection.class.isAssignableFrom(type)) {

@@ -26,12 +26,12 @@ public interface Container<C, E> {
         NATURAL,
         /** By a comparator of its own. */
         COMPARATOR,
-        /** In the order in which they came. */
+        /** In insertion order. */
         ARRIVAL,
-        /** In one that may differ from machine to machine. */
+        /** In an order that may differ from machine to machine. */
         NONE;
 
-        /** That of this collection or map. */
+        /** The order of this collection or map. */
         public static Order of(Object container) {
             if (container instanceof SortedMap<?, ?> map) {
                 return map.comparator() == null ? NATURAL : COMPARATOR;

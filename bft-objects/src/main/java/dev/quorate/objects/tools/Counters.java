@@ -2,7 +2,7 @@ package dev.quorate.objects.tools;
 
 import dev.quorate.objects.ReadOnly;
 
-/** Numbers by their names, which all clients count with. Each is 0 at first. */
+/** Named counters that all clients share. Each starts at 0. */
 public interface Counters {
     /**
      * Adds to a number, and returns the sum: no two clients get the same one by adding 1.

@@ -8,8 +8,9 @@ import java.util.UUID;
 /**
  * Something that this client holds for a while: a lock, a permit, an item of a queue. Thread-safe.
  *
- * <p>It runs out unless it is renewed. A process that stood still may then go on as if it held the lock while another one has it. So
- * give the {@link #fencing} number to whatever the lock protects, and let that refuse lower numbers than it has seen:
+ * <p>It runs out unless it is renewed. A process that was paused may then go on as if it held the lock while another
+ * one has it. So give the {@link #fencing} number to whatever the lock protects, and have that resource refuse lower
+ * numbers than it has seen:
  *
  * <pre>{@code
  * try (Lease lease = tools.lock("billing").acquire(Duration.ofSeconds(30))) {
@@ -37,7 +38,7 @@ public final class Lease implements AutoCloseable {
         this.end = asked + duration.toNanos();
     }
 
-    /** Higher than that of every earlier holder. */
+    /** The fencing number, which is higher than that of every earlier holder. */
     public long fencing() {
         return turn.fencing();
     }
@@ -46,15 +47,16 @@ public final class Lease implements AutoCloseable {
         return turn.item();
     }
 
-    /** Whether nobody else can have it yet, by this machine's clock. */
+    /** Whether this client still holds the lease, by this machine's clock. */
     public boolean isHeld() {
         return !isOver && end - tools.waiter().nanoTime() > 0;
     }
 
     /**
-     * Holds it from now on for as long as it was asked for. Returns false if it has run out: somebody else may have it.
+     * Renews the lease for its original duration, counted from now. Returns false if it has run out: somebody else may
+     * have it.
      *
-     * @throws InvocationException if the cluster does not answer; {@link #isHeld} still tells how it stands
+     * @throws InvocationException if the cluster does not answer; {@link #isHeld} still tells whether the lease is held
      */
     public boolean renew() {
         long asked = tools.waiter().nanoTime();
@@ -71,9 +73,9 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Has it renewed in the background until it is closed or this process ends: for leaders and members of groups. Returns this lease.
-     * It is lost all the same if the cluster cannot be reached for too long, so look at {@link #isHeld} before each step that only a
-     * holder may do.
+     * Renews the lease in the background until it is closed or this process ends: for leaders and members of groups.
+     * Returns this lease. It is lost all the same if the cluster cannot be reached for too long, so look at
+     * {@link #isHeld} before each step that only a holder may do.
      */
     public Lease keep() {
         tools.waiter().later(duration.toNanos() / 3, () -> {
@@ -88,7 +90,7 @@ public final class Lease implements AutoCloseable {
         return this;
     }
 
-    /** Gives it back, for whoever is next. If the cluster cannot be reached, it runs out by itself. */
+    /** Releases the lease for the next client. If the cluster cannot be reached, it runs out by itself. */
     @Override
     public void close() {
         if (!isOver) {

@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Something that so many clients may hold at a time, and all others see who does: a lock, a semaphore, the office of a leader, the
- * membership of a group. Whoever asks first has it first. Thread-safe; not reentrant: each lease is one of its own.
+ * Permits that a set number of clients may hold at a time, with the holders visible to all: a lock, a semaphore,
+ * leadership, the membership of a group. First come, first served. Thread-safe; not reentrant: each lease is
+ * independent.
  *
  * <pre>{@code
  * try (Lease lease = tools.lock("billing").acquire(Duration.ofSeconds(30))) {
@@ -27,10 +28,10 @@ public final class Permits {
     }
 
     /**
-     * Waits until one is free, and holds it.
+     * Waits until a permit is free, and acquires it.
      *
-     * @param lease for how long, unless it is renewed or given back: up to a day. The shorter, the sooner others get it if this
-     *     process ends
+     * @param lease how long to hold it, unless it is renewed or given back: up to a day. The shorter, the sooner others
+     *     get it if this process ends
      */
     public Lease acquire(Duration lease) throws InterruptedException {
         return line.await(lease, Toolbox.FOREVER).orElseThrow();
@@ -41,12 +42,14 @@ public final class Permits {
         return line.await(lease, wait);
     }
 
-    /** The names of those who hold it now, in the order in which they came: see {@link Toolbox#of}. */
+    /** The names of the current holders, in order of arrival: see {@link Toolbox#of}. */
     public List<String> holders() {
         return line.tools().leases().holders(line.pool());
     }
 
-    /** Waits until the holders are as {@code condition} says, and returns them; empty if they were not within {@code wait}. */
+    /**
+     * Waits until the holders satisfy {@code condition}, and returns them; empty if they did not within {@code wait}.
+     */
     public Optional<List<String>> await(Predicate<List<String>> condition, Duration wait) throws InterruptedException {
         return line.tools().waiter().poll(() -> Optional.of(holders()).filter(condition), wait);
     }

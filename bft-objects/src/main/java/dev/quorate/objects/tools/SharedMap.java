@@ -53,13 +53,13 @@ public final class SharedMap<V> {
         return tools.maps().put(name, key, codec.encode(value));
     }
 
-    /** Sets a value if it still has this version, 0 if it must not be there; false if it has another one. */
+    /** Sets a value if the key still has this version (0 means absent). Returns false if the version differs. */
     public boolean replace(String key, long version, V value) {
         return tools.maps().replace(name, key, version, Optional.of(codec.encode(value)));
     }
 
     /**
-     * Makes a new value of the one that is there, and sets it. No change of another client is lost.
+     * Computes a new value from the current one, and sets it. No change of another client is lost.
      *
      * @param change may be called several times
      */
@@ -78,14 +78,14 @@ public final class SharedMap<V> {
         return tools.maps().remove(name, key);
     }
 
-    /** Up to {@code limit} keys that come after {@code after}, in their order. Begin with an empty text. */
+    /** Up to {@code limit} keys that come after {@code after}, in their order. Begin with an empty string. */
     public List<String> keys(String after, int limit) {
         return tools.maps().keys(name, after, limit);
     }
 
     /**
-     * Waits until a key has another version than {@code seen}, at most for {@code wait}. Returns what it has then. Changes that follow
-     * each other quickly may be seen as one.
+     * Waits until a key has a version other than {@code seen}, at most for {@code wait}. Returns what it has then.
+     * Changes that follow each other quickly may be seen as one.
      *
      * @param seen the version that the caller knows; 0 for none
      */

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>What waits blocks its thread, and asks the cluster ever more rarely. With {@code fastReads} in the configuration these
- * questions are not ordered. Thread-safe.
+ * <p>A call that waits blocks its thread, and polls the cluster at growing intervals. With {@code fastReads} in the
+ * configuration these polls are not ordered. Thread-safe.
  */
 public final class Toolbox {
     static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
@@ -58,7 +58,7 @@ public final class Toolbox {
     }
 
     /**
-     * The toolbox of a client, which stays open when it is not used any more.
+     * The toolbox of a client. The toolbox never closes the client.
      *
      * @param owner the name under which others see this client
      */
@@ -66,17 +66,23 @@ public final class Toolbox {
         return new Toolbox(client, owner, Waiter.SYSTEM);
     }
 
-    /** What one client holds at a time. To elect a leader, let each candidate acquire one lock, and {@link Lease#keep} it. */
+    /**
+     * A lock, which one client holds at a time. To elect a leader, let each candidate acquire one lock, and
+     * {@link Lease#keep} it.
+     */
     public Permits lock(String name) {
         return semaphore(name, 1);
     }
 
-    /** What up to {@code permits} clients hold at a time. All have to name the same number. */
+    /** A semaphore, which up to {@code permits} clients hold at a time. All clients have to pass the same number. */
     public Permits semaphore(String name, int permits) {
         return new Permits(line("permits:" + name, Rule.PERMITS, permits));
     }
 
-    /** What any number of clients hold, to see who else is there. One whose process ends is gone when its lease runs out. */
+    /**
+     * A group, which any number of clients join to see each other. A client whose process ends leaves when its lease
+     * runs out.
+     */
     public Permits group(String name) {
         return new Permits(line("group:" + name, Rule.PERMITS, Integer.MAX_VALUE));
     }
@@ -105,7 +111,7 @@ public final class Toolbox {
         return new WorkQueue<>(line("queue:" + name, Rule.ITEMS, 1), Codecs.of(type));
     }
 
-    /** A map from texts to values of one type. */
+    /** A map from strings to values of one type. */
     public <V> SharedMap<V> map(String name, Class<V> type) {
         return new SharedMap<>(this, name, Codecs.of(type));
     }

@@ -1,8 +1,8 @@
 package dev.quorate.objects.tools;
 
 /**
- * An item of a {@link WorkQueue} that this client works on. Closing it without {@link #done} gives it to the next one who asks, before
- * all other items.
+ * An item of a {@link WorkQueue} that this client works on. Closing it without {@link #done} gives it to the next
+ * client that asks, before all other items.
  *
  * @param <T> its type
  */
@@ -19,7 +19,7 @@ public final class WorkItem<T> implements AutoCloseable {
         return value;
     }
 
-    /** For how long it is this client's, and how to renew that. */
+    /** The lease under which this client holds the item. Renew it to keep the item longer. */
     public Lease lease() {
         return lease;
     }

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A queue between all clients. An item belongs to one of them at a time, and stays until that one says that it is done: if its process
- * ends before, another one gets it. So each is done at least once, and by two at a time only if a lease ran out. Thread-safe.
+ * A queue shared by all clients. An item belongs to one client at a time, and stays until that client marks it done. If
+ * the client's process ends first, another client gets the item. So each is done at least once, and by two at a time
+ * only if a lease ran out. Thread-safe.
  *
  * <pre>{@code
  * record Job(String customer, LocalDate month) {}
@@ -31,7 +32,7 @@ public final class WorkQueue<T> {
         this.codec = codec;
     }
 
-    /** Adds an item at the end. After an exception whose outcome is unknown, it may be there. */
+    /** Adds an item at the end. After an exception whose outcome is unknown, the item may have been added. */
     public void put(T value) {
         line.tools().leases().put(line.pool(), codec.encode(value));
     }
@@ -39,7 +40,7 @@ public final class WorkQueue<T> {
     /**
      * Waits for an item, and takes the first.
      *
-     * @param lease how long it may take to be done, unless the lease is renewed
+     * @param lease how long the client has to finish the item, unless the lease is renewed
      */
     public WorkItem<T> take(Duration lease) throws InterruptedException {
         return poll(lease, Toolbox.FOREVER).orElseThrow();
@@ -50,7 +51,7 @@ public final class WorkQueue<T> {
         return line.await(lease, wait).map(held -> new WorkItem<>(held, codec.decode(held.item())));
     }
 
-    /** How many items wait, without those that somebody works on. */
+    /** How many items are waiting, excluding those in progress. */
     public long size() {
         return line.tools().leases().items(line.pool());
     }
