@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All that a replica's store has to do, as JUnit tests: extend this and implement {@link #place}. What is expected after
- * an end of the process follows from {@link StoreUnderTest#afterwards}.
+ * The contract of a replica's store, as JUnit tests: extend this and implement {@link #place}. What is expected after
+ * the process ends follows from {@link StoreUnderTest#afterwards}.
  */
 public abstract class ReplicaStoreContract {
     @TempDir

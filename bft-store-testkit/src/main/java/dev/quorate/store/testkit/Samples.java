@@ -35,7 +35,7 @@ public final class Samples {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A record that says what it is. */
+    /** A record that contains {@code text}. */
     public static LogEntry.Logged logged(long sequenceNumber, String text) {
         return new LogEntry.Logged(at(sequenceNumber), text(text));
     }
@@ -64,7 +64,7 @@ public final class Samples {
                         .toList());
     }
 
-    /** All that a stored snapshot consists of, if it is whole. */
+    /** The full contents of a stored snapshot; empty if a chunk is missing or damaged. */
     public static Optional<Snapshot> whole(StoredSnapshot stored) {
         List<Snapshot.Chunk> chunks = new ArrayList<>();
         List<Digest> digests = stored.chunkDigests();

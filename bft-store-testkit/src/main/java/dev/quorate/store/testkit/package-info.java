@@ -1,5 +1,5 @@
 /**
- * The contract of a replica's store as tests. Whoever writes one extends
- * {@link dev.quorate.store.testkit.ReplicaStoreContract}, says how it is opened, and has the whole list.
+ * The contract of a replica's store as tests. To run them all on your implementation, extend
+ * {@link dev.quorate.store.testkit.ReplicaStoreContract} and specify how the store is opened.
  */
 package dev.quorate.store.testkit;
