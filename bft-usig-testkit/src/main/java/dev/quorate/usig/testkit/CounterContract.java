@@ -116,7 +116,9 @@ public interface CounterContract extends HasWorkbench {
         assertThatThrownBy(() -> usig.createUi(message(2))).isInstanceOf(IOException.class);
     }
 
-    /** One caller at a time is the contract; whoever breaks it may be refused or made to wait, and no more. */
+    /**
+     * The contract allows one caller at a time. A concurrent caller may be refused or made to wait, but nothing worse.
+     */
     @Test
     default void callersAtTheSameTimeNeitherRepeatNorSkipACounter() throws Exception {
         UsigContext context = bench().usig();

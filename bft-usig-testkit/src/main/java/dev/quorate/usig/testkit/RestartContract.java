@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What a restart leaves. */
+/** What a USIG preserves across a restart. */
 public interface RestartContract extends HasWorkbench {
     @Test
     default void aRestartKeepsWhatItsDurabilityPromises() throws Exception {
@@ -54,7 +54,7 @@ public interface RestartContract extends HasWorkbench {
         assertGoesOn(after, bench().open(after, known), before, List.of(), 0);
     }
 
-    /** However often and however it ends: no counter is ever given to two messages, none is left out. */
+    /** However often a USIG is closed or crashes, it never gives a counter to two messages, and never skips one. */
     @Test
     default void noRestartEverRepeatsOrSkipsACounter() throws Exception {
         Random random = new Random(17);

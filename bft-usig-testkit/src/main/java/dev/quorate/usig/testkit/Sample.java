@@ -13,7 +13,7 @@ record Sample(IssuedUi issued, UsigVerifier verifier) {
         try {
             return verifier.verify(issued.message(), ui);
         } catch (RuntimeException e) {
-            throw new AssertionError("a verifier says false, and does not throw, for " + ui, e);
+            throw new AssertionError("a verifier must return false, not throw, for " + ui, e);
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** How a USIG is made and opened, and what becomes of one whose state is not what it was. */
+/** How a USIG is made and opened, and how it handles damaged or missing state. */
 public interface StateContract extends HasWorkbench {
     @Test
     default void itIsFoundByItsName() {
@@ -120,7 +120,7 @@ public interface StateContract extends HasWorkbench {
                 .hasMessageContaining("no-such-setting");
     }
 
-    /** Whatever happens to one file: it is refused, or nothing was lost by it. */
+    /** After damage to any one file, the USIG either refuses to open or has lost nothing. */
     @Test
     default void d1DamageIsRefusedOrDoesNoHarm() throws Exception {
         UsigContext context = bench().usig();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All that a USIG has to do, as JUnit tests: extend this, implement {@link #provider}, and run it.
+ * The contract of a USIG, as JUnit tests: extend this, implement {@link #provider}, and run it.
  *
  * <pre>{@code
  * class MyUsigTest extends UsigContract {
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
  * }</pre>
  *
  * <p>A USIG that lives in the process of the tests, with its state in its directory, needs nothing else. One that has a
- * process or a device beside it overrides {@link #start}, {@link #stop} and {@link #crash}. What the tests expect after a
- * restart follows from what the USIG says of its durability.
+ * process or a device beside it overrides {@link #start}, {@link #stop} and {@link #crash}. What the tests expect after
+ * a restart follows from the durability that the USIG declares.
  */
 public abstract class UsigContract
         implements CertificateContract, CounterContract, RestartContract, StateContract, HasWorkbench {
@@ -39,20 +39,23 @@ public abstract class UsigContract
         return Map.of();
     }
 
-    /** Starts whatever has to run before the USIG in this context can be opened. It has been initialised. */
+    /** Starts whatever has to run before the USIG in this context can be opened. The USIG is already initialised. */
     protected void start(UsigContext context) throws Exception {
         // Nothing, for one in this process.
     }
 
-    /** Stops that in good order. Called for every context at the end of a test too, and then perhaps again. */
+    /**
+     * Cleanly stops whatever {@link #start} started. Also called for every context after a test, so it may run
+     * repeatedly.
+     */
     protected void stop(UsigContext context) throws Exception {
         // Nothing, for one in this process.
     }
 
     /**
-     * Brings the USIG down at this very instant, without any chance to write or say anything more, and makes it ready to
-     * be opened again. Returns where: here, a copy of the directory as it is at this instant. What was opened before is
-     * not used any more.
+     * Brings the USIG down at this very instant, without any chance to write or send anything more, and makes it ready
+     * to be opened again. Returns the context to open: by default, a copy of the directory as it is at this instant.
+     * Instances opened earlier are not used again.
      */
     protected UsigContext crash(UsigContext context) throws Exception {
         return new UsigContext(bench.copyOf(context.directory()), context.settings());

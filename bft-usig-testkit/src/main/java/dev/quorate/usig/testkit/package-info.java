@@ -1,5 +1,5 @@
 /**
- * The contract of a USIG as tests. Whoever writes one extends {@link dev.quorate.usig.testkit.UsigContract}, says which
- * provider is meant, and has the whole list.
+ * The contract of a USIG as tests. To run them all on your implementation, extend
+ * {@link dev.quorate.usig.testkit.UsigContract} and supply the provider.
  */
 package dev.quorate.usig.testkit;
