@@ -1,8 +1,8 @@
 package dev.quorate.core.smr;
 
 /**
- * When to repeat what has not helped yet: after 1 status interval, 2, 4 and so on, and from then on after each longest gap.
- * What is repeated may be on its way already, in a queue that is long because there is too much traffic. Not thread-safe.
+ * Decides when to resend: after 1 status interval, 2, 4 and so on, up to the longest gap. The message may already be on
+ * its way, in a congested queue. Not thread-safe.
  */
 public final class BackOff {
     private final long longestTicks;
@@ -16,7 +16,7 @@ public final class BackOff {
     /**
      * A status interval has passed: whether it is time to repeat.
      *
-     * @param changed whether there has been progress, or what is lacked is something else now: the gaps begin anew
+     * @param changed whether there has been progress, or something else is missing now: the back-off restarts
      */
     public boolean isDue(boolean changed) {
         ticks = changed ? 1 : ticks + 1;

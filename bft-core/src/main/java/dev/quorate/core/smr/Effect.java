@@ -19,7 +19,7 @@ import java.util.List;
 
 /** What a replica wants to happen. */
 public sealed interface Effect {
-    /** What the service does, one after the other: a driver hands these over, in their order, to whoever runs it. */
+    /** Work for the service. A driver passes these effects to it one by one, in order. */
     sealed interface ForService extends Effect {}
 
     /** Send to one other replica. May get lost, like anything sent. */
@@ -39,21 +39,24 @@ public sealed interface Effect {
      */
     record Persist(SequenceNumber sequenceNumber, Bytes record) implements Effect {}
 
-    /** Say so with {@link Event.Kept} once all records before this are durable. */
+    /** Report {@link Event.Kept} once all earlier records are durable. */
     record ReportKept(long ticket) implements Effect {}
 
     /** Records and states below a stable checkpoint are not needed any more; but the newest state stays. */
     record Discard(SequenceNumber stable) implements Effect {}
 
     /**
-     * The epoch has ended, as {@code handover} proves. Keep that, stop this state machine, and begin the next epoch with
-     * another one, as after a restart. Nothing follows.
+     * The epoch has ended, as {@code handover} proves. Store the proof, stop this state machine, and begin the next
+     * epoch with another one, as after a restart. Nothing follows.
      *
      * @param memory the first event of the next state machine
      */
     record EndEpoch(Verified<Handover> handover, Event.Recovered memory) implements Effect {}
 
-    /** Begin an epoch of this replica's USIG, {@code epoch} or a higher one, and say so with {@link Event.UsigRenewed}. */
+    /**
+     * Begin an epoch of this replica's USIG, {@code epoch} or a higher one, and report it with
+     * {@link Event.UsigRenewed}.
+     */
     record RenewUsig(long epoch) implements Effect {}
 
     /** Let the service execute these operations, after everything that was given to it before. */
@@ -66,7 +69,7 @@ public sealed interface Effect {
     /** Let the service read, after everything that was given to it before. */
     record Read(RequestId read, Bytes operation) implements ForService {}
 
-    /** Let the service predict what these operations, which the primary is about to propose, need from outside. */
+    /** Let the service predict the external inputs of these operations, which the primary is about to propose. */
     record Predict(SequenceNumber sequenceNumber, View view, List<Operation> operations) implements ForService {
         public Predict {
             operations = List.copyOf(operations);
@@ -94,7 +97,7 @@ public sealed interface Effect {
      */
     record InstallState(SequenceNumber sequenceNumber, StateImage image) implements ForService {}
 
-    /** Start a timer, or start it anew. */
+    /** Start or restart a timer. */
     record StartTimer(TimerId timer, Duration delay) implements Effect {}
 
     record StopTimer(TimerId timer) implements Effect {}

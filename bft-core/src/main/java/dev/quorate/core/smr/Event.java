@@ -21,14 +21,15 @@ import java.util.TreeMap;
 /** What happens to a replica. */
 public sealed interface Event {
     /**
-     * Before {@link Started}, if this replica has a store: what it remembers of its earlier lives.
+     * Before {@link Started}, if this replica has a store: the data from its earlier runs.
      *
-     * @param states the states that are left and not damaged, by sequence number: it goes on from the newest, but others may
-     *     need an older one, as that of the last stable checkpoint
+     * @param states the states that are left and not damaged, by sequence number: it resumes from the newest, but
+     *     others may need an older one, such as that of the last stable checkpoint
      * @param records what {@link Effect.Persist} kept and {@link Effect.Discard} did not discard, in the same order
-     * @param amnesic whether something that it said may be missing: then it has to rejoin
+     * @param amnesic whether a message that it sent may be missing: then it has to rejoin
      * @param first whether it never ran before, so that there is nothing to remember
-     * @param lastUnsigned in MinBFT, the last view that began under a release in which nobody signed how; view 0 if none did
+     * @param lastUnsigned in MinBFT, the last view that began under a release that did not sign the start of a view;
+     *     view 0 if none did
      */
     record Recovered(
             NavigableMap<SequenceNumber, StateImage> states,
@@ -71,34 +72,33 @@ public sealed interface Event {
     /** This replica's USIG has begun a new epoch, as {@link Effect.RenewUsig} asked for. */
     record UsigRenewed(UsigIdentity identity) implements Event {}
 
-    /** The records are durable that {@link Effect.ReportKept} asked for. */
+    /** The records that {@link Effect.ReportKept} asked about are durable. */
     record Kept(long ticket) implements Event {}
 
     /** A message arrived and was found valid. */
     record Received(Verified<? extends Message> message) implements Event {}
 
-    /** A timer ran out that was started and not stopped since. */
+    /** A timer has expired without being stopped. */
     record TimerFired(TimerId timer) implements Event {}
 
     /**
-     * The machine's clock, in milliseconds since 1970. A driver says so before the first of the events that it has
-     * gathered: a replica that slept for long would otherwise judge what the others propose by the time at which it fell
-     * asleep.
+     * The machine's clock, in milliseconds since 1970. A driver reports it before the first of the events that it has
+     * gathered: a replica that slept for long would otherwise judge proposals by the time at which it fell asleep.
      */
     record ClockRead(long wallClockMillis) implements Event {}
 
     /**
-     * Everything that had happened so far has been handled. A driver says so whenever its queue is empty: what waited
-     * is then proposed as one batch, so that load forms the batches.
+     * Everything that had happened so far has been handled. A driver reports this whenever its queue is empty: waiting
+     * requests are then proposed as one batch, so that load forms the batches.
      *
      * @param wallClockMillis the machine's clock, in milliseconds since 1970
      */
     record Drained(long wallClockMillis) implements Event {}
 
-    /** A channel to a peer stands again: what was sent before may be lost. */
+    /** A channel to a peer is up again: earlier messages may have been lost. */
     record PeerConnected(ReplicaId peer) implements Event {}
 
-    /** The channel to a peer broke, or does not come to stand. */
+    /** The channel to a peer broke, or cannot be established. */
     record PeerDisconnected(ReplicaId peer) implements Event {}
 
     /**

@@ -16,14 +16,14 @@ package dev.quorate.core.smr;
  * <p>Each mode permits what the mode above it permits, and one thing more. If several modes apply, the first one counts.
  */
 public enum Mode {
-    /** The replica has forgotten what it said, and might contradict itself. It only listens, until it has rejoined. */
+    /** The replica has forgotten what it sent, and might contradict itself. It only listens, until it has rejoined. */
     LEARNING,
     /** Its state is not the one that a quorum vouches for. This lasts until the service has the right state. */
     DIVERGED,
     /**
-     * The replica itself is what holds it up: its service is getting a state, or has been busy with the same batch for a
-     * whole status interval, or has not been given everything up to the stable checkpoint. That something takes long says
-     * nothing about the primary then.
+     * The replica itself causes the delay: its service is getting a state, or has been busy with the same batch for a
+     * whole status interval, or has not been given everything up to the stable checkpoint. So the primary is not to
+     * blame.
      */
     BEHIND,
     /**
@@ -34,9 +34,9 @@ public enum Mode {
     /** Nothing is missing. */
     NORMAL;
 
-    /** What not every replica may do at all times. */
+    /** The actions that depend on the mode. */
     public enum Permission {
-        /** Says VIEW-CHANGE, and asks for the next view if the primary is proved faulty or its connection is lost. */
+        /** Sends VIEW-CHANGE, and asks for the next view if the primary is proved faulty or its connection is lost. */
         CHANGE_VIEWS(DIVERGED),
         /** Votes for batches and checkpoints, proposes, and begins views. */
         VOTE(BEHIND),

@@ -19,14 +19,16 @@ public sealed interface Notice {
     /** A valid message that does not fit the replica's state. */
     record Rejected(RejectionReason reason, Verified<? extends Message> message) implements Notice {}
 
-    /** A replica said two things that contradict each other: it is faulty. Two signed messages prove it to anybody. */
+    /**
+     * A replica sent two messages that contradict each other: it is faulty. Two signed messages prove it to anybody.
+     */
     record Equivocation(ReplicaId replica, Signed<? extends Message> first, Signed<? extends Message> second)
             implements Notice {}
 
     /** A replica vouches for a state that differs from the one that a quorum vouches for: it is faulty, or has diverged. */
     record WrongState(ReplicaId replica, SequenceNumber sequenceNumber) implements Notice {}
 
-    /** This replica finds fault with the primary, and asks for the next view. */
+    /** This replica suspects the primary, and asks for the next view. */
     record PrimarySuspected(View view, ReplicaId primary, String reason) implements Notice {}
 
     /** This replica has left its view, and waits for the NEW-VIEW of {@code target}. */
@@ -48,19 +50,19 @@ public sealed interface Notice {
     /** A request has been executed. */
     record RequestExecuted(RequestId request, SequenceNumber sequenceNumber) implements Notice {}
 
-    /** A request stood in a batch, but was not its session's next: everybody passes it over. */
+    /** A request was in a batch, but was not next in its session: every replica skips it. */
     record RequestSkipped(RequestId request, SequenceNumber sequenceNumber) implements Notice {}
 
     /** A checkpoint became stable, and everything up to it was discarded. */
     record CheckpointStable(SequenceNumber sequenceNumber, Digest root) implements Notice {}
 
     /**
-     * This replica has used up its window, and for a while no checkpoint has become stable: it orders nothing more until
-     * one does. Said again and again for as long as it is so.
+     * This replica has used up its window, and for a while no checkpoint has become stable: it orders nothing more
+     * until one does. Repeated while the stall lasts.
      *
      * @param sequenceNumber of the checkpoint that should be stable
-     * @param agreeing who vouches there for the state that this replica has, itself included
-     * @param differing who vouches for another one; of all others nothing has come
+     * @param agreeing the replicas that vouch for this replica's state there, itself included
+     * @param differing those that vouch for another state; the rest have not voted
      */
     record CheckpointsStall(SequenceNumber sequenceNumber, Set<ReplicaId> agreeing, Set<ReplicaId> differing)
             implements Notice {
@@ -73,13 +75,13 @@ public sealed interface Notice {
     /** This replica's state differs from the one that a quorum vouches for. */
     record Diverged(SequenceNumber sequenceNumber, Digest own, Digest stable) implements Notice {}
 
-    /** A replica that has forgotten what it said rejoins: its REJOIN was executed. */
+    /** A replica that has lost its memory rejoins: its REJOIN was executed. */
     record RejoinExecuted(ReplicaId replica, SequenceNumber sequenceNumber) implements Notice {}
 
-    /** This replica had forgotten what it said, and takes part again. */
+    /** This replica had lost its memory, and takes part again. */
     record Rejoined(SequenceNumber stable) implements Notice {}
 
-    /** So many replicas have forgotten what they said that the others are no quorum: nothing goes on without people. */
+    /** So many replicas have lost their memory that the rest cannot form a quorum: an operator must step in. */
     record TooManyRejoin(Set<ReplicaId> replicas) implements Notice {
         public TooManyRejoin {
             replicas = Collections.unmodifiableSet(new TreeSet<>(replicas));

@@ -23,7 +23,7 @@ public final class Readings {
         wallClockMillis = Math.max(0, millis);
     }
 
-    /** The machine's clock, as of the last time at which the driver said it; in milliseconds since 1970. */
+    /** The machine's clock, as the driver last reported it; in milliseconds since 1970. */
     public long wallClockMillis() {
         return wallClockMillis;
     }
@@ -39,8 +39,9 @@ public final class Readings {
     }
 
     /**
-     * Whether a proposed time is too far in the future. Nothing else can be asked of what a NEW-VIEW proposes again: it may
-     * be long past, because others accepted it then, and refusing it would stop the cluster after a long outage.
+     * Whether a proposed time is too far in the future. This is the only check on a batch that a NEW-VIEW proposes
+     * again: others accepted it earlier, so its time may be long past, and refusing it would stop the cluster after a
+     * long outage.
      */
     public boolean isInFuture(ProposedValues values) {
         return values.timeMillis() > wallClockMillis + maxSkewMillis;

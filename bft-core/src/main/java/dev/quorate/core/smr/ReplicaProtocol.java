@@ -7,8 +7,8 @@ import java.util.List;
  * thread-safe: one caller at a time.
  *
  * <p>The effects of one event have to be applied in their order. Whatever follows an {@link Effect.Persist} has to wait
- * until that is as durable as the storage promises; the driver may handle further events meanwhile, and share one sync
- * among all that waits.
+ * until the record is as durable as the storage promises; the driver may handle further events meanwhile, and share one
+ * sync among all waiting effects.
  */
 public interface ReplicaProtocol {
     /** Handles one event, and returns what has to happen in consequence. */

@@ -36,8 +36,8 @@ import java.util.function.Supplier;
  * Checkpoints and their certificates (Castro and Liskov 1999, section 4.3). A checkpoint is stable when a certificate
  * quorum vouches for the same root; it then moves the window at once, whether or not this replica is there yet.
  *
- * <p>Bounds: of each replica as many CHECKPOINTs as a window holds, and two; for the states, see {@link HeldStates}. Not final:
- * tests put in others that do not compare roots, to see that somebody notices.
+ * <p>Bounds: for each replica, as many CHECKPOINTs as a window holds, plus two; for the states, see {@link HeldStates}.
+ * Not final: tests substitute versions that do not compare roots, to check that the fault is detected.
  */
 public class Checkpoints {
     /** The CHECKPOINTs of one replica that arrived last. */
@@ -45,14 +45,14 @@ public class Checkpoints {
         private final NavigableMap<SequenceNumber, Verified<Checkpoint>> at = new TreeMap<>();
         private final Deque<SequenceNumber> arrived = new ArrayDeque<>();
 
-        /** The earlier one for the same sequence number, which stands; null if there is none. */
+        /** Returns the earlier vote for this sequence number, which is kept; null if there is none. */
         private Verified<Checkpoint> add(Verified<Checkpoint> vote, int max) {
             SequenceNumber sequenceNumber = vote.message().sequenceNumber();
             Verified<Checkpoint> first = at.putIfAbsent(sequenceNumber, vote);
             if (first == null) {
                 arrived.add(sequenceNumber);
                 if (arrived.size() > max) {
-                    // Not the lowest one: a faulty replica could push its part of a certificate out by far ones.
+                    // Not the lowest: a faulty replica could evict its vote from a certificate by voting far ahead.
                     at.remove(arrived.remove());
                 }
             }
@@ -118,8 +118,8 @@ public class Checkpoints {
     }
 
     /**
-     * This replica's votes that are of use to one whose last stable checkpoint is {@code stable}: at most as many as a window
-     * holds, and two.
+     * This replica's votes that are useful to a peer whose last stable checkpoint is {@code stable}: at most as many as
+     * a window holds, plus two.
      */
     public Collection<Verified<Checkpoint>> ownVotes(SequenceNumber stable) {
         Votes own = votes.get(self);
@@ -129,7 +129,9 @@ public class Checkpoints {
                         own.at.tailMap(lowest(stable), true).values());
     }
 
-    /** The lowest sequence number at which a vote is of use to one whose last stable checkpoint is {@code stable}. */
+    /**
+     * The lowest sequence number at which a vote is useful to a replica whose last stable checkpoint is {@code stable}.
+     */
     protected SequenceNumber lowest(SequenceNumber stable) {
         return stable.next();
     }
@@ -165,8 +167,8 @@ public class Checkpoints {
     }
 
     /**
-     * Whether the state at a checkpoint is to be written. A replica that catches up need not stop for those below the stable one:
-     * nobody asks for its word on them.
+     * Whether the state at a checkpoint is to be written. A replica that catches up need not stop for those below the
+     * stable one: nobody needs its vote on them.
      */
     public boolean isDue(SequenceNumber at) {
         return at.compareTo(window.low()) >= 0;
@@ -177,13 +179,13 @@ public class Checkpoints {
         return !requested.isEmpty();
     }
 
-    /** The service has just executed the last batch of an interval: has its state written. */
+    /** The service has just executed the last batch of an interval: requests a snapshot. */
     public void begin(SequenceNumber at, Bookkeeping bookkeeping) {
         requested.add(at);
         effects.add(new Effect.TakeSnapshot(at, bookkeeping));
     }
 
-    /** The state is written: tells everybody. Returns whether a checkpoint became stable. */
+    /** The state is written: broadcasts the CHECKPOINT. Returns whether a checkpoint became stable. */
     public boolean complete(Event.SnapshotTaken event) {
         SequenceNumber at = event.sequenceNumber();
         if (!requested.remove(at)) {
@@ -191,7 +193,7 @@ public class Checkpoints {
             return false;
         }
         if (diverged) {
-            return false; // Of the wrong state.
+            return false; // The snapshot is of the wrong state.
         }
         states.add(at, event.image());
         Digest root = event.image().root(at);
@@ -205,7 +207,7 @@ public class Checkpoints {
         return mode.get().permits(Mode.Permission.VOTE);
     }
 
-    /** Tells everybody. Returns whether the checkpoint became stable. */
+    /** Broadcasts the CHECKPOINT. Returns whether the checkpoint became stable. */
     private boolean vouch(SequenceNumber at, Digest root) {
         Verified<Checkpoint> own = sealer.seal(word(at, root));
         effects.add(new Effect.Persist(at, own.frame()));
@@ -214,8 +216,8 @@ public class Checkpoints {
     }
 
     /**
-     * Whether this replica said something else of that state: before a restart, so that its service is not deterministic;
-     * or before its state was mended, so that there is nothing that it may say now.
+     * Whether this replica has vouched for another root at this position. If it did so before a restart, its service is
+     * not deterministic. If it did so before a repair, it must not vote here again.
      */
     private boolean contradictsItself(SequenceNumber at, Digest root) {
         Votes own = votes.get(self);
@@ -230,10 +232,10 @@ public class Checkpoints {
         return true;
     }
 
-    /** This replica has states from before a restart, at least one; and may have crashed before it told anybody. */
+    /** Recovers one or more states after a restart. The replica may have crashed before it vouched for them. */
     void recover(NavigableMap<SequenceNumber, StateImage> earlier) {
         states.recover(earlier);
-        states.rootAt(window.low()).ifPresent(this::compare); // It may have crashed before that was mended.
+        states.rootAt(window.low()).ifPresent(this::compare); // It may have crashed before the repair.
         if (!mayVouch()) {
             return;
         }
@@ -261,13 +263,13 @@ public class Checkpoints {
         return mended;
     }
 
-    /** What this replica says of its own state, and of the end of the epoch if it is one. */
+    /** This replica's CHECKPOINT, which names the next configuration if the epoch ends here. */
     private Checkpoint word(SequenceNumber at, Digest root) {
         Checkpoint own = own(self, at, root);
         return end.nextAt(at).map(own::endingWith).orElse(own);
     }
 
-    /** What this replica says of its own state; protocols may have more to say. */
+    /** This replica's CHECKPOINT for its own state; protocols may add to it. */
     protected Checkpoint own(ReplicaId replica, SequenceNumber at, Digest root) {
         return new Checkpoint(replica, at, root);
     }
@@ -301,7 +303,7 @@ public class Checkpoints {
         return learn(proof);
     }
 
-    /** What proves the last stable checkpoints, with all that vouch for each by now. */
+    /** The certificates of the last stable checkpoints, each with all matching votes received so far. */
     protected List<StableCertificate> proofs() {
         List<StableCertificate> all = new ArrayList<>(List.of(certificate));
         Votes own = votes.getOrDefault(self, new Votes());
@@ -324,7 +326,7 @@ public class Checkpoints {
         return one.vouchesForSame(other);
     }
 
-    /** Believes a certificate that came in one piece. Returns whether it moved the window. */
+    /** Accepts a certificate that came in one piece. Returns whether it moved the window. */
     public boolean learn(StableCertificate proof) {
         if (!proof.sequenceNumber().isAfter(window.low())) {
             return false;
@@ -333,7 +335,7 @@ public class Checkpoints {
         return true;
     }
 
-    /** Somebody shows a certificate. Returns whether it moved the window. */
+    /** A peer has sent a certificate. Returns whether it moved the window. */
     public boolean onStable(Verified<Stable> received) {
         StableCertificate proof = received.message().certificate();
         boolean learned = learn(proof);

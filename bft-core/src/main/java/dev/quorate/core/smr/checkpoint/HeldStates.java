@@ -16,36 +16,37 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The states at checkpoints that this replica holds, for those who need them: the stable one and those that may become
- * stable, which are at most as many as a window holds checkpoints, and one; and one more while somebody fetches it. A replica
- * that is behind can get here only if somebody still has the stable one.
+ * The checkpoint states that this replica holds for its peers: the stable one and those that may become stable (at most
+ * a window's checkpoints, plus one), and one more while a peer fetches it. A lagging replica can catch up only if a
+ * peer still has the stable state.
  *
- * <p>Whoever fetches a state leases it by asking for its parts, and a faulty replica might never stop asking. So others that
- * ask for another state wait for their turns, and as long as somebody waits a lease has {@value #LONGEST_WAIT_TICKS} ticks.
- * Then it is the turn of the one that has waited longest. Nobody loses a state, however slowly it is fetched, for which
- * nobody waits.
+ * <p>A peer leases a state by asking for its parts, and a faulty one might never stop asking. So peers that want
+ * another state queue up, and while one is waiting, a lease lasts at most {@value #LONGEST_WAIT_TICKS} ticks. The peer
+ * that has waited longest goes next. If nobody is waiting, even the slowest fetch keeps its lease.
  *
- * <p>Bound: each other replica waits once, until it has not asked for {@value #LEASE_TICKS} ticks.
+ * <p>Bound: each other replica has one place in the queue, until it has not asked for {@value #LEASE_TICKS} ticks.
  */
 public final class HeldStates {
-    /** For so long a state is kept after somebody asked for a part of it. */
+    /** How long a state is kept after a peer has asked for a part of it. */
     private static final int LEASE_TICKS = 20;
-    /** Long enough for a large state, since who has to wait again fetches only what has changed in the meantime. */
+    /**
+     * Long enough for a large state, since a peer that has to wait again fetches only what has changed in the meantime.
+     */
     static final int LONGEST_WAIT_TICKS = 200;
 
     private final Window window;
     private final NavigableMap<SequenceNumber, StateImage> images = new TreeMap<>();
     /** The last of its states that is in the store. */
     private SequenceNumber stored = SequenceNumber.ZERO;
-    /** The same state: what has not changed since need not be fetched. The service holds it anyway. Null at first. */
+    /** The last stored state: its unchanged chunks need not be fetched. The service holds it anyway. Null at first. */
     private StateImage newest;
     /** The state that somebody is fetching; null if nobody is. */
     private SequenceNumber leased;
 
     private int leaseTicks;
-    /** For how long somebody has been waiting meanwhile. */
+    /** How long other peers have waited during this lease. */
     private int waitedTicks;
-    /** Who wants another one: in how many ticks they are forgotten, in the order of their turns. */
+    /** The queue of peers that want another state, each with the ticks until its entry expires. */
     private final Map<ReplicaId, Integer> waiting = new LinkedHashMap<>();
 
     HeldStates(Window window) {
@@ -59,18 +60,18 @@ public final class HeldStates {
         discard();
     }
 
-    /** Those from before a restart, at least one. */
+    /** Recovers the states from before a restart; there is at least one. */
     void recover(NavigableMap<SequenceNumber, StateImage> states) {
         images.putAll(states);
         stored(states.lastKey(), states.lastEntry().getValue());
         discard();
     }
 
-    /** Another state takes the place of all. */
+    /** Replaces all held states with this one. */
     void replaceAll(SequenceNumber at, StateImage image) {
         images.clear();
         images.put(at, image);
-        stored(at, image); // Before it is installed, and nothing is executed before that.
+        stored(at, image); // Not installed yet, but nothing executes until it is.
     }
 
     private void stored(SequenceNumber at, StateImage image) {
@@ -113,7 +114,7 @@ public final class HeldStates {
                 leaseTicks = LEASE_TICKS;
                 waiting.remove(peer);
             } else {
-                waiting.put(peer, LEASE_TICKS); // Also one that has fetched the leased one, and is behind again.
+                waiting.put(peer, LEASE_TICKS); // Even a peer that fetched the leased state and is behind again.
             }
         }
         return Optional.ofNullable(images.get(at));
@@ -123,7 +124,7 @@ public final class HeldStates {
         return waiting.isEmpty() || waiting.keySet().iterator().next().equals(peer);
     }
 
-    /** Adds to {@code chunks} what this replica has itself of those that are wanted. */
+    /** Adds the wanted chunks that this replica already has to {@code chunks}. */
     void keepOwnChunks(Set<Digest> wanted, Map<Digest, Bytes> chunks) {
         List<StateImage> own = new ArrayList<>(images.values());
         Optional.ofNullable(newest).ifPresent(own::add);

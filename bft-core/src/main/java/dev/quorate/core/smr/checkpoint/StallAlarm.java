@@ -2,9 +2,9 @@ package dev.quorate.core.smr.checkpoint;
 
 import dev.quorate.core.SequenceNumber;
 
-/** Decides when to say that a window is used up and does not move. */
+/** Decides when to report that a window is used up and does not move. */
 final class StallAlarm {
-    /** Between two status intervals of a busy replica and an idle one: seconds, by default. */
+    /** Between the status intervals of a busy and of an idle replica: seconds, by default. */
     private static final int PATIENCE_TICKS = 20;
 
     private SequenceNumber low = SequenceNumber.ZERO;
@@ -15,7 +15,7 @@ final class StallAlarm {
      *
      * @param lowNow the last stable checkpoint
      * @param usedUp whether everything after it that may be ordered has been executed
-     * @return whether it is time to say so, for the first time or again
+     * @return whether it is time to report the stall, for the first time or again
      */
     boolean onTick(SequenceNumber lowNow, boolean usedUp) {
         boolean stuck = usedUp && lowNow.equals(low);

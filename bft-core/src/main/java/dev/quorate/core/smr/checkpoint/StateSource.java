@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Gives the states that this replica holds to those who fetch one: see {@link StateTransfer}.
+ * Gives the states that this replica holds to peers that fetch one: see {@link StateTransfer}.
  *
- * <p>Budget: to each peer in a status interval four times as many of the largest parts as it asks for at a time, or as many
- * bytes of smaller ones.
+ * <p>Budget: in a status interval, each peer gets four times as many of the largest parts as it asks for at a time, or
+ * as many bytes of smaller ones.
  */
 public final class StateSource {
     /** What one peer gets in an interval: a correct one asks for the next part when it has got one. */
@@ -44,7 +44,7 @@ public final class StateSource {
         given.clear();
     }
 
-    /** A peer asks for a part of a state; an empty one says that it is not here. */
+    /** A peer asks for a part of a state; an empty answer means that this replica lacks it. */
     public void onFetch(Verified<FetchState> received) {
         FetchState fetch = received.message();
         ReplicaId peer = fetch.replica();

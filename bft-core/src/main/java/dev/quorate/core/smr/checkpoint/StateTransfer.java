@@ -32,21 +32,21 @@ import java.util.TreeSet;
 
 /**
  * Gets the state at a stable checkpoint from the other replicas, part by part and from all of them at once (Castro and
- * Liskov 2002, section 5.3); {@link StateSource} gives it.
+ * Liskov 2002, section 5.3); {@link StateSource} serves it.
  *
- * <p>Every part is checked when it arrives: the manifest against the checkpoint's root, a chunk against the manifest. (If the
- * manifest has pages, its top comes first, then the pages like chunks, and then the chunks.) All are
- * asked for the manifest, so that one who is silent holds nothing up, and everybody keeps a state that somebody fetches; the
- * chunks are shared out among them. A peer that sends a wrong part is not asked any more during this transfer; one that
- * answers nothing for a status interval has its parts given to others. One that answers now and then, but far less than it
- * was asked for, must not hold the others up, who keep the state only while they are asked for parts of it: once every
- * missing chunk is asked for, those that have not come in time are asked of others, too. If the others move on, so that
- * nobody has the target any more, the transfer goes on with the next stable checkpoint and keeps the chunks that are the
- * same there; so it does after {@value HeldStates#LONGEST_WAIT_TICKS} ticks if only as many still have it as may be faulty,
- * which could give one part after the other for ever. If nobody answers, they get more time.
+ * <p>Every part is checked when it arrives: the manifest against the checkpoint's root, a chunk against the manifest.
+ * (If the manifest has pages, its top comes first, then the pages like chunks, and then the chunks.) All peers are
+ * asked for the manifest, so that a silent one delays nothing and all of them keep the state; the chunks are shared out
+ * among them. A peer that sends a wrong part is not asked any more during this transfer; one that answers nothing for a
+ * status interval has its parts given to others. A peer that answers only a few requests must not stall the transfer,
+ * because the others keep the state only while they are asked for parts. So once every missing chunk has been
+ * requested, overdue ones are also requested from other peers. If the others move on, so that nobody has the target any
+ * more, the transfer goes on with the next stable checkpoint and keeps the chunks that are the same there. It also
+ * moves on after {@value HeldStates#LONGEST_WAIT_TICKS} ticks if at most {@code f} peers still have the target: they
+ * may be faulty, and trickle parts for ever. If no peer answers, the timeout grows.
  *
- * <p>Bound: {@value #PARTS_FOR_EACH_PEER} parts are asked of each peer at a time, and the same part of one more peer at most
- * in the time that a peer may be silent, so that slow links do not carry everything many times.
+ * <p>Bound: {@value #PARTS_FOR_EACH_PEER} parts are requested from each peer at a time. A part is requested from at
+ * most one more peer per timeout, so that slow links do not carry everything many times.
  */
 public final class StateTransfer {
     static final int PARTS_FOR_EACH_PEER = 16;
@@ -63,7 +63,7 @@ public final class StateTransfer {
     private final Execution execution;
     private final Effects effects;
 
-    /** Who was asked for a part and has not answered, and when the last of them was asked. */
+    /** The peers that were asked for a part and have not answered, and when the last of them was asked. */
     private static final class Inquiry {
         private final Set<ReplicaId> of = new TreeSet<>();
         private long since;
@@ -77,24 +77,24 @@ public final class StateTransfer {
     private Bytes manifest;
     /** What {@link #manifest} names. */
     private List<Digest> digests = List.of();
-    /** The part that is the first of these. */
+    /** The part number of the first of these digests. */
     private int firstPart;
-    /** Who is asked for the manifest, as long as it is not there. */
+    /** The peers that have been asked for the missing manifest. */
     private final Set<ReplicaId> askedForManifest = new TreeSet<>();
-    /** The chunks that nobody is asked for yet, as parts; of equal chunks the first. */
+    /** The part numbers of the chunks not yet requested; only the first of identical chunks. */
     private final NavigableSet<Integer> missing = new TreeSet<>();
-    /** Chunks of this transfer, and of those before it that did not come to an end. */
+    /** The chunks of this transfer and of earlier, unfinished ones. */
     private final Map<Digest, Bytes> chunks = new TreeMap<>();
     /** The parts that were asked for and are not there. */
     private final NavigableMap<Integer, Inquiry> asked = new TreeMap<>();
-    /** Since when each of them has not answered anything, in ticks. */
+    /** The tick since which each peer has been silent. */
     private final Map<ReplicaId, Long> silentSince = new TreeMap<>();
 
     private long tick;
     private long patienceTicks;
 
     private final Set<ReplicaId> liars = new TreeSet<>();
-    /** Who does not have the target, or did not answer; all of them get a new chance when nobody else is left. */
+    /** Peers that lack the target or did not answer. All are tried again when no other peer is left. */
     private final Set<ReplicaId> useless = new TreeSet<>();
 
     /** The state that the service is getting; null if it is not. Kept here: the others may move on meanwhile. */
@@ -125,7 +125,7 @@ public final class StateTransfer {
         return target != null || installing != null;
     }
 
-    /** After a restart: gives the service the newest of the states that are left, and others those that they ask for. */
+    /** After a restart: gives the service the newest stored state, and makes the stored states available to peers. */
     public void recover(NavigableMap<SequenceNumber, StateImage> states) {
         if (!states.isEmpty()) {
             checkpoints.recover(states);
@@ -133,7 +133,7 @@ public final class StateTransfer {
         }
     }
 
-    /** Fetches the state at {@code stable}, instead of what was being fetched, unless that is being installed already. */
+    /** Switches the transfer to the state at {@code stable}, unless a state is already being installed. */
     public void start(StableCertificate stable) {
         if (installing != null || (target != null && target.sequenceNumber().equals(stable.sequenceNumber()))) {
             return;
@@ -154,7 +154,7 @@ public final class StateTransfer {
         ask();
     }
 
-    /** Asks for what is missing, of those who may have it. */
+    /** Requests the missing parts from peers that may have them. */
     private void ask() {
         List<ReplicaId> peers = new ArrayList<>();
         for (int i = 1; i < n; i++) {
@@ -170,7 +170,7 @@ public final class StateTransfer {
         }
     }
 
-    /** A chunk for each in turn, of those who are not busy. */
+    /** Assigns chunks round-robin to the peers that are not busy. */
     private void shareOut(List<ReplicaId> peers) {
         Map<ReplicaId, Integer> busy = new TreeMap<>();
         asked.values().forEach(inquiry -> inquiry.of.forEach(peer -> busy.merge(peer, 1, Integer::sum)));
@@ -187,7 +187,7 @@ public final class StateTransfer {
         }
     }
 
-    /** Asks the least busy one who was not asked for this part, if it is due. */
+    /** If the part is overdue, requests it from the least busy peer that has not been asked for it. */
     private void askAnother(int part, Inquiry inquiry, List<ReplicaId> peers, Map<ReplicaId, Integer> busy) {
         if (tick - inquiry.since > patienceTicks) {
             peers.stream()
@@ -211,7 +211,7 @@ public final class StateTransfer {
         effects.add(new Effect.Send(peer, sealer.seal(new FetchState(self, target.sequenceNumber(), part))));
     }
 
-    /** What {@code peer} was asked for is to be asked of others. */
+    /** Releases the parts requested from {@code peer}, so that other peers are asked for them. */
     private void takeBack(ReplicaId peer) {
         asked.entrySet().removeIf(entry -> {
             Set<ReplicaId> of = entry.getValue().of;
@@ -223,7 +223,7 @@ public final class StateTransfer {
         StatePart part = received.message();
         ReplicaId peer = part.replica();
         boolean late = part.part() == MANIFEST && manifest != null;
-        // Not only from the one who was asked last: an answer that comes late is as good. Who lies does so once.
+        // A late answer from a peer asked earlier is just as good. A peer that has lied once is ignored.
         boolean expected = target != null
                 && installing == null
                 && part.sequenceNumber().equals(target.sequenceNumber())
@@ -288,7 +288,7 @@ public final class StateTransfer {
         return true;
     }
 
-    /** Has everything fetched that is not here of what {@code by} names. */
+    /** Queues the parts that {@code by} names and this replica lacks. */
     private void want(Bytes by, List<Digest> named, int first) {
         manifest = by;
         digests = named;
@@ -311,7 +311,7 @@ public final class StateTransfer {
         return Manifest.pageDigests(manifest).isPresent();
     }
 
-    /** Whether everything is there that the manifest names, or its top. */
+    /** Whether all parts named by the manifest, or by its top, have arrived. */
     private boolean isComplete() {
         return manifest != null && missing.isEmpty() && asked.isEmpty();
     }
@@ -362,7 +362,7 @@ public final class StateTransfer {
         chunks.clear();
     }
 
-    /** The service has the state: the replica goes on from there. Returns whether it had diverged, and has not any more. */
+    /** The service has the state: the replica goes on from there. Returns whether a divergence was repaired. */
     public boolean onInstalled() {
         execution.install(installingAt, installing);
         boolean fetched = target != null;
@@ -373,13 +373,13 @@ public final class StateTransfer {
         return fetched && checkpoints.adopted();
     }
 
-    /** A status interval has passed: what was not answered is asked of others. */
+    /** A status interval has passed: unanswered requests go to other peers. */
     public void onTick() {
         tick++;
         if (target == null || installing != null || endIfNotNeeded()) {
             return;
         }
-        // Those of the intervals before stay useless: or else two silent ones would be asked in turn, for ever.
+        // Peers marked useless earlier stay marked: otherwise two silent ones would be asked in turn for ever.
         Set<ReplicaId> waitedFor = new TreeSet<>();
         asked.values().forEach(inquiry -> waitedFor.addAll(inquiry.of));
         if (manifest == null) {
@@ -396,7 +396,7 @@ public final class StateTransfer {
         ask();
     }
 
-    /** Goes on with the newest stable checkpoint, or gives those a new chance that were silent; with more time for all. */
+    /** Switches to the newest stable checkpoint, or retries the silent peers; either way with a longer timeout. */
     private void giveUpIfHopeless() {
         int left = n - 1 - useless.size() - liars.size();
         boolean tooLong = tick - targetSince >= HeldStates.LONGEST_WAIT_TICKS;

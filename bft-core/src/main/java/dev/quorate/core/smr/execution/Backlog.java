@@ -27,13 +27,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * How a replica gets what was committed without it. It asks {@code 2f+1} peers what follows, and what {@code f+1} say is
- * committed: one of them is correct. It fetches the batches by their digests, and asks for more once it has executed half of
- * what it knows. Nobody sends it anything that it did not ask for. Only if its peers do not hold any more what follows, it
- * needs a state.
+ * How a replica gets what was committed without it. It asks {@code 2f+1} peers what follows, and accepts what
+ * {@code f+1} report as committed: one of them is correct. It fetches the batches by their digests, and asks for more
+ * once it has executed half of what it knows. Nobody sends it anything that it did not ask for. It needs a state
+ * transfer only if its peers no longer hold the next batches.
  *
- * <p>Bound: the digests of {@link Limits#catchUpPositions()} positions, and batches of about {@value #LARGEST_BATCHES} times
- * the largest size. Budget: as many bytes to each peer in a status interval, whatever that asks for.
+ * <p>Bound: the digests of {@link Limits#catchUpPositions()} positions, and batches of about {@value #LARGEST_BATCHES}
+ * times the largest size. Budget: as many bytes to each peer in a status interval, whatever the peer asks for.
  */
 public final class Backlog {
     private static final int LARGEST_BATCHES = 4;
@@ -74,7 +74,7 @@ public final class Backlog {
     private final BatchFetches fetches;
     /** Of the batches in {@link #entries}. */
     private long bytes;
-    /** What the next batch will have, going by the last ones. */
+    /** The expected size of the next batch, based on recent ones. */
     private long expectedBytes;
 
     private SequenceNumber askedAfter = SequenceNumber.ZERO;
@@ -84,14 +84,14 @@ public final class Backlog {
     private int stuckTicks;
 
     private boolean wasLeftBehind;
-    /** Who does not have what comes next. */
+    /** The peers that lack the next batch. */
     private final Set<ReplicaId> without = new TreeSet<>();
 
     /** How much each peer was given in this interval. */
     private final Map<ReplicaId, Long> bytesSent = new TreeMap<>();
 
     /**
-     * @param needed how many replicas have to say that something is committed: {@code f+1}
+     * @param needed how many replicas must report a batch as committed: {@code f+1}
      * @param upToStable whether what follows the stable checkpoint comes in another way
      */
     public Backlog(
@@ -122,7 +122,7 @@ public final class Backlog {
 
     // --- the replica that is behind
 
-    /** This replica does not get on: asks what was committed without it, of other peers than the last time. */
+    /** This replica is stuck: asks a different set of peers what was committed without it. */
     public void ask() {
         turn++;
         askAfter(known());
@@ -143,7 +143,7 @@ public final class Backlog {
         return upToStable ? window.low() : window.high();
     }
 
-    /** The last position up to which it is known what is committed. */
+    /** The position up to which all committed digests are known. */
     private SequenceNumber known() {
         SequenceNumber known = execution.scheduled();
         for (Map.Entry<SequenceNumber, Entry> entry :
@@ -157,10 +157,10 @@ public final class Backlog {
     }
 
     /**
-     * A peer says what is committed.
+     * A peer reports what is committed.
      *
-     * @param log what the protocol has anyway need not be fetched
-     * @return what is known to be committed from now on
+     * @param log the protocol's own batches, which need not be fetched
+     * @return the digests newly known to be committed
      */
     public NavigableMap<SequenceNumber, Digest> onCommitted(Verified<Committed> received, Log log) {
         NavigableMap<SequenceNumber, Digest> decided = new TreeMap<>();
@@ -189,7 +189,7 @@ public final class Backlog {
         return at.isAfter(scheduled) && !at.isAfter(scheduled.plus(positions)) && !at.isAfter(reach());
     }
 
-    /** Returns whether it is known by this what is committed there. */
+    /** Returns whether this vote establishes what is committed at the position. */
     private boolean count(SequenceNumber at, Digest digest, Verified<Committed> received) {
         Entry entry = entries.computeIfAbsent(at, position -> new Entry());
         ReplicaId voter = received.message().replica();
@@ -288,7 +288,7 @@ public final class Backlog {
         scheduledBefore = execution.scheduled();
         stuckTicks = moves || !leftBehind ? 0 : stuckTicks + 1;
         if (leftBehind && !wasLeftBehind) {
-            ask(); // Also while the service is busy: later, the others may not have it any more.
+            ask(); // Even while the service is busy: later, the peers may have discarded the batches.
         }
         wasLeftBehind = leftBehind;
         if (stuckTicks == 0) {
@@ -296,7 +296,7 @@ public final class Backlog {
         }
     }
 
-    /** Whether too few peers have what follows, or it does not come. */
+    /** Whether too few peers have the next batch, or it fails to arrive. */
     public boolean isHopeless() {
         boolean knowsNext = known().isAfter(execution.scheduled());
         return stuckTicks >= (knowsNext ? PATIENCE_TICKS : PATIENCE_FOR_DIGESTS_TICKS)
@@ -326,7 +326,7 @@ public final class Backlog {
         return execution.history().find(at).map(Batch::digest).or(() -> log.decided(at));
     }
 
-    /** A peer asks for a batch, which this replica has executed or not. */
+    /** A peer asks for a batch, which this replica may or may not have executed. */
     public void onFetchBatch(Verified<FetchBatch> received, Log log) {
         FetchBatch fetch = received.message();
         Optional<Batch> batch = log.batch(fetch.sequenceNumber(), fetch.digest())
@@ -343,7 +343,7 @@ public final class Backlog {
         }
     }
 
-    /** Whether a peer may have so many bytes more in this interval: then it gets them. */
+    /** Charges {@code length} bytes to a peer's budget for this interval if they fit. Returns whether they do. */
     public boolean mayGive(ReplicaId peer, long length) {
         long sent = bytesSent.getOrDefault(peer, 0L) + length;
         if (sent > mostBytes) {

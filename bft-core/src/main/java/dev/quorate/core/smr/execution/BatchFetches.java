@@ -19,11 +19,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Fetches batches that are known by their digests. Each batch is asked of one peer first, and of another one if it does not
- * come in time: a replica receives about what it lacks.
+ * Fetches batches that are known by their digests. Each batch is requested from one peer first, and from another one if
+ * it does not come in time: a replica receives about what it lacks.
  *
- * <p>Each peer is asked for as many batches at a time as it can deliver: for one more after each answer, for half as many when
- * one is late. So a peer that is silent, slow or behind itself holds up little.
+ * <p>Each peer is asked for as many batches at a time as it can deliver: for one more after each answer, for half as
+ * many when one is late. So a peer that is silent, slow or behind itself causes little delay.
  *
  * <p>Bound: {@value #MOST_OF_ONE_PEER} requests to each peer at a time.
  */
@@ -47,7 +47,7 @@ final class BatchFetches {
         private final List<ReplicaId> holders;
         /** Those who did not answer in time, the last one at the end. */
         private final List<ReplicaId> late = new ArrayList<>();
-        /** Who is asked; null if nobody is. */
+        /** The peer being asked; null if there is none. */
         private ReplicaId of;
 
         private long since;
@@ -97,7 +97,7 @@ final class BatchFetches {
         return sources.computeIfAbsent(peer, id -> new Source());
     }
 
-    /** Asks the peer with most room of those that were not late with this batch; if all were, the one that was so first. */
+    /** Asks the peer with most room among those not yet late with this batch; failing that, the first to be late. */
     private void ask(SequenceNumber at, Inquiry inquiry) {
         Optional<ReplicaId> peer = inquiry.holders.stream()
                 .filter(holder -> source(holder).free() > 0)
@@ -143,14 +143,14 @@ final class BatchFetches {
         }
     }
 
-    /** What is up to {@code last} is not needed any more. */
+    /** Cancels the fetches up to {@code last}. */
     void discard(SequenceNumber last) {
         while (!inquiries.isEmpty() && !inquiries.firstKey().isAfter(last)) {
             drop(inquiries.pollFirstEntry().getValue());
         }
     }
 
-    /** A status interval has passed: what is late is asked of others. */
+    /** A status interval has passed: overdue batches are requested from other peers. */
     void onTick() {
         tick++;
         Set<ReplicaId> late = new TreeSet<>();

@@ -47,7 +47,7 @@ public final class EpochEnd {
         this.window = window;
     }
 
-    /** What stands for the state with which this epoch began. */
+    /** The certificate for the state with which this epoch began. */
     public StableCertificate begin() {
         return StableCertificate.ofBegin(config.epoch());
     }
@@ -57,12 +57,12 @@ public final class EpochEnd {
         return !config.epoch().isFirst() && at.equals(config.epoch().begin());
     }
 
-    /** Who may use the cluster in this epoch. */
+    /** The clients that may use the cluster in this epoch. */
     Set<ClientId> clients() {
         return config.clients().stream().map(ClientInfo::id).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** It is the turn of a change of the configuration. The answer is the same at every replica. */
+    /** Executes a configuration change. The answer is the same at every replica. */
     Result execute(Bytes change, SequenceNumber at) {
         if (isChanging()) {
             return refused("another change is about to be in force: make this one anew after it");
@@ -78,10 +78,10 @@ public final class EpochEnd {
     }
 
     /**
-     * Executes a REJOIN: the replica takes part again in the next epoch. Several replicas share one end, which is the earliest
-     * that any of them may have.
+     * Executes a REJOIN: the replica takes part again in the next epoch. Several replicas share one end, which is the
+     * earliest that any of them allows.
      *
-     * @param notBefore where the epoch may end for its sake
+     * @param notBefore the earliest position at which this REJOIN may end the epoch
      */
     void execute(Rejoin rejoin, SequenceNumber notBefore) {
         if (isChanging()) {
@@ -163,7 +163,7 @@ public final class EpochEnd {
         return pending.filter(change -> change.at().equals(at)).map(change -> Digest.sha256(change.configuration()));
     }
 
-    /** What tells everybody how the epoch ended, if it did with this certificate. */
+    /** The HANDOVER that proves how the epoch ended, if it did with this certificate. */
     public Optional<Handover> provenBy(StableCertificate certificate, ReplicaId self) {
         return pending.filter(change -> change.at().equals(certificate.sequenceNumber()))
                 .map(change -> new Handover(self, certificate, change.configuration()));
@@ -171,7 +171,10 @@ public final class EpochEnd {
 
     // --- as part of a state
 
-    /** The agreed time, which is never negative, and what is pending: then the time is inverted, and the rest follows. */
+    /**
+     * Encodes the agreed time, which is never negative. If a change is pending, the time is inverted and the change
+     * follows.
+     */
     Bytes encode(long timeMillis) {
         if (pending.isEmpty()) {
             return Bytes.wrap(
@@ -189,7 +192,7 @@ public final class EpochEnd {
     }
 
     /**
-     * Takes over what {@link #encode} wrote, and leaves {@code in} behind it.
+     * Reads what {@link #encode} wrote, and advances {@code in} past it.
      *
      * @return the agreed time
      */

@@ -41,13 +41,13 @@ import java.util.function.Function;
  * clients.
  *
  * <p>Several batches may be with the service at a time, but none beyond a checkpoint that it has not reached: at that
- * moment the session table stands exactly for the checkpoint.
+ * moment the session table exactly matches the checkpoint.
  */
 public final class Execution {
-    /** @param answered the results of those requests that were not for the service, by their places */
+    /** @param answered the results of those requests that were not for the service, by index */
     private record InService(
             SequenceNumber sequenceNumber, List<RequestId> requests, NavigableMap<Integer, Result> answered) {
-        /** The results from that place on: those of the service, and in between those that it was not asked for. */
+        /** The results from index {@code from} on: the service's, interleaved with those that the replica produced. */
         private List<Result> merge(int from, List<Result> ofService) {
             if (answered.isEmpty()) {
                 return ofService;
@@ -75,7 +75,7 @@ public final class Execution {
     private final UnstableResults unstable;
 
     private final Deque<InService> inService = new ArrayDeque<>();
-    /** How many requests of the first of them have their results. */
+    /** How many requests of the first batch in the queue have their results. */
     private int completed;
 
     private SequenceNumber scheduled = SequenceNumber.ZERO;
@@ -265,7 +265,7 @@ public final class Execution {
         return time;
     }
 
-    /** From where on the streams of MinBFT matter to one who has the state at {@code stable}. */
+    /** Where the MinBFT streams start for a replica that has the state at {@code stable}. */
     public Optional<StreamStarts.Starts> starts(SequenceNumber stable) {
         starts.discard(stable);
         return starts.since(stable);
@@ -286,7 +286,7 @@ public final class Execution {
         installing = true;
     }
 
-    /** After a restart, before the service has its state again: what the protocol has to know of it. */
+    /** After a restart, before the service has its state again: reads the bookkeeping that the protocol needs. */
     public void recall(SequenceNumber at, Bytes bookkeeping) {
         decode(ByteBuffer.wrap(bookkeeping.unsafeArray()), at);
     }

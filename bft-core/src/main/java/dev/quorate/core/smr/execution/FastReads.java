@@ -20,12 +20,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Reads that are not ordered (Castro and Liskov 1999, section 5.1; Berger, Reiser and Bessani 2021): the service reads in
- * the last state that it executed, and a stamp says which state that was. The client compares. A replica that may not
- * answer says so at once, and the client need not wait for it.
+ * Reads that are not ordered (Castro and Liskov 1999, section 5.1; Berger, Reiser and Bessani 2021): the service reads
+ * in the last state that it executed, and a stamp says which state that was. The client compares. A replica that may
+ * not answer says so at once, and the client need not wait for it.
  *
- * <p>Bounds: {@code W_c} reads under way for each client, and {@link Limits#readBytes()} for all. A client may have as much of
- * that as it leaves free, so that there is always some left for the next.
+ * <p>Bounds: {@code W_c} reads under way for each client, and {@link Limits#readBytes()} for all. A client may use as
+ * many bytes as it leaves free, so that there is always some left for the next.
  */
 public final class FastReads {
     private final boolean enabled;
@@ -35,7 +35,7 @@ public final class FastReads {
     private final Effects effects;
     private final Supplier<Mode> mode;
     private final long maxBytes;
-    /** Of each client the sizes of its reads, in the order in which the service gets them. */
+    /** The sizes of each client's reads, in the order in which the service gets them. */
     private final Map<ClientId, Deque<Long>> underWay = new TreeMap<>();
 
     private long bytes;
@@ -63,7 +63,7 @@ public final class FastReads {
         }
     }
 
-    /** Counts a read of so many bytes if there is room for it; returns whether there is. */
+    /** Counts a read of {@code size} bytes if it fits. Returns whether it does. */
     private boolean begin(ClientId client, long size) {
         Deque<Long> own = underWay.getOrDefault(client, new ArrayDeque<>());
         long ownBytes = own.stream().mapToLong(Long::longValue).sum();

@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The batches that this replica has executed last, also below the stable checkpoint: for those who are behind by less than
- * that. Without it, who takes longer to fetch a state than the others take to discard what follows would fetch the next
- * one, and so on for as long as there is load.
+ * The batches that this replica has executed last, even below the stable checkpoint, for peers that are no further
+ * behind. Without them, a peer that is still fetching a state when the others discard the following batches would have
+ * to fetch the next state, and so on while the load lasts.
  *
- * <p>Bound: {@link dev.quorate.core.Limit#HISTORY_BYTES}. In memory only: after a restart it begins anew.
+ * <p>Bound: {@link dev.quorate.core.Limit#HISTORY_BYTES}. In memory only: after a restart it is empty.
  */
 public final class History {
     private static final int OVERHEAD_BYTES = 256;
 
     private final long maxBytes;
-    /** Only as they go over the wire: what is in them would take several times as much. */
+    /** Kept in wire format only: decoded batches would take several times the memory. */
     private final NavigableMap<SequenceNumber, Batch> batches = new TreeMap<>();
 
     private long bytes;

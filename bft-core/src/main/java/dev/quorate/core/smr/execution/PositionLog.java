@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
  * The message log, position by position (Castro and Liskov 1999, section 4.2).
  *
  * <p>Bound: a window's length of positions above the stable checkpoint {@code h}; and below it, down to a window's
- * length, those that this replica has not executed: the others being a little faster must not cost it what it holds.
+ * length, those that this replica has not executed: it must not lose them just because its peers are a little faster.
  *
  * @param <S> what a protocol holds for one position
  */
@@ -69,7 +69,7 @@ public final class PositionLog<S> {
         return slots.isEmpty() ? execution.executed() : slots.lastKey();
     }
 
-    /** The highest position with such a slot, or the last one executed. */
+    /** The highest position with a matching slot, or the last one executed. */
     public SequenceNumber highest(Predicate<S> such) {
         for (Map.Entry<SequenceNumber, S> entry : slots.descendingMap().entrySet()) {
             if (such.test(entry.getValue())) {
@@ -87,13 +87,13 @@ public final class PositionLog<S> {
     /** Lets go of what is not kept any more. */
     public void discard() {
         SequenceNumber floor = floor();
-        // Asked after every event; there is something to discard after few of them.
+        // Called after every event, but there is rarely anything to discard.
         while (!slots.isEmpty() && !slots.firstKey().isAfter(floor)) {
             slots.pollFirstEntry();
         }
     }
 
-    /** What {@code number} of all slots adds up to. */
+    /** The sum of {@code number} over all slots. */
     public long sum(ToLongFunction<S> number) {
         long sum = 0;
         for (S slot : slots.values()) {

@@ -54,7 +54,7 @@ public final class Rejoins {
     private final Effects effects;
     private final long distance;
 
-    /** Where an epoch ended last for the sake of a replica, by its number, which it keeps: replicated state. */
+    /** For each replica, by its permanent number, where an epoch last ended for its REJOIN: replicated state. */
     private final NavigableMap<Integer, SequenceNumber> executed = new TreeMap<>();
     /** Replicas whose REJOIN was refused. A correct primary orders no other one of theirs in this epoch. */
     private final Set<ReplicaId> refused = new TreeSet<>();
@@ -127,7 +127,7 @@ public final class Rejoins {
         ownUsig = event.identity().encode();
     }
 
-    /** With more than {@code f} of them there is no quorum that could order their REJOINs. */
+    /** If more than {@code f} replicas are rejoining, no quorum is left to order their REJOINs. */
     private void warnIfTooMany() {
         if (!saidThatTooMany && pending.size() >= weakQuorum) {
             saidThatTooMany = true;
@@ -151,7 +151,7 @@ public final class Rejoins {
     /** What the primary may order next; empty if nothing waits for that. */
     public Optional<Verified<Rejoin>> next() {
         if (pending.isEmpty()) {
-            return Optional.empty(); // As nearly always, and this is asked often.
+            return Optional.empty(); // The usual case, on a hot path.
         }
         return pending.values().stream()
                 .filter(this::isOpen)
@@ -169,16 +169,16 @@ public final class Rejoins {
         pending.values().stream().filter(this::isOpen).forEach(waiting -> waiting.ticks++);
     }
 
-    /** A view was entered: nobody is to blame for what waited before it. */
+    /** A view was entered: the new primary is not to blame for earlier waiting. */
     public void startOver() {
         pending.values().forEach(waiting -> waiting.ticks = 0);
     }
 
     /**
-     * What to pass on to the primary now: it is not to be blamed for what it was never shown. Each is due after one tick in a
-     * view, two, four and so on.
+     * The REJOINs to forward now: the primary must not be blamed for one that it never received. Each is due after one
+     * tick in a view, two, four and so on.
      *
-     * @param longestTicks the longest time between two turns of the same one
+     * @param longestTicks the longest time between two forwardings of one REJOIN
      */
     public List<Verified<Rejoin>> toPassOn(long longestTicks) {
         return pending.values().stream()
@@ -188,7 +188,7 @@ public final class Rejoins {
                 .toList();
     }
 
-    /** For how many ticks that has waited which waits longest and could have been ordered. */
+    /** The longest wait, in ticks, of any REJOIN that could have been ordered. */
     public long oldestWaiting() {
         return pending.values().stream()
                 .filter(this::isOpen)
@@ -197,7 +197,7 @@ public final class Rejoins {
                 .orElse(0);
     }
 
-    /** It is the turn of a batch with a REJOIN. */
+    /** Executes the REJOIN in a batch. */
     void execute(Rejoin rejoin, SequenceNumber at) {
         ReplicaId replica = rejoin.replica();
         pending.remove(replica);
@@ -218,7 +218,7 @@ public final class Rejoins {
 
     // --- replicated state
 
-    /** @param continued whether something follows that is not about this */
+    /** @param continued whether other data follows */
     Bytes encode(boolean continued) {
         ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + executed.size() * ENTRY_BYTES)
                 .putInt(continued ? ~executed.size() : executed.size());
@@ -231,8 +231,8 @@ public final class Rejoins {
     }
 
     /**
-     * Takes over what {@link #encode} wrote, and leaves {@code in} behind it. Before there were epochs for this, incarnation,
-     * nonce and USIG stood beside the position.
+     * Reads what {@link #encode} wrote, and advances {@code in} past it. The format from before REJOINs ended epochs
+     * stored incarnation, nonce and USIG beside the position.
      *
      * @return whether something follows
      */

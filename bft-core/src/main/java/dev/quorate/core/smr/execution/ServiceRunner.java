@@ -30,13 +30,13 @@ import org.slf4j.LoggerFactory;
 public final class ServiceRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRunner.class);
 
-    /** From so many bytes on, results go to the replica before the rest of their batch is executed. */
+    /** Once results reach this size, they go to the replica before the rest of their batch is executed. */
     public static final int PORTION_BYTES = 4 << 20;
 
     private final ReplicatedService service;
     private final int maxResultBytes;
     private final int maxPredictionBytes;
-    /** How many exceptions of each type the service has thrown, by what it was to do. */
+    /** How many exceptions of each type the service has thrown, by kind of call. */
     private final Map<String, Long> failures = new TreeMap<>();
 
     private SequenceNumber executed = SequenceNumber.ZERO;
@@ -70,8 +70,8 @@ public final class ServiceRunner {
     /**
      * Executes a batch.
      *
-     * @param first gets the results that come first, if all of them are too many bytes to be held at once
-     * @return the other ones
+     * @param first gets the early results, if all together are too large to hold
+     * @return the remaining results
      */
     public Event.Executed execute(Effect.Execute effect, Consumer<Event.Executed> first) {
         List<Result> results = new ArrayList<>();

@@ -91,7 +91,7 @@ public final class StreamStarts {
         }
     }
 
-    /** The starts after a certificate would be executed. To be called only if this replica has a state. */
+    /** The starts that executing a certificate would produce. To be called only if this replica has a state. */
     public Starts with(StableCertificate certificate) {
         if (!certificate.sequenceNumber().isAfter(current.after())) {
             return current;
@@ -115,7 +115,7 @@ public final class StreamStarts {
     }
 
     /**
-     * Where a stream starts: not behind the place that a correct signer names. And the last VIEW-CHANGE before it.
+     * Where a stream starts: no later than the place that a correct signer names. And the last VIEW-CHANGE before it.
      *
      * @param weak {@code f+1}
      */
@@ -184,7 +184,7 @@ public final class StreamStarts {
     }
 
     /**
-     * Takes over what {@link #encode} wrote, and leaves {@code in} behind it.
+     * Reads what {@link #encode} wrote, and advances {@code in} past it.
      *
      * @param present whether it wrote anything
      * @param begins whether this epoch begins with that state
@@ -215,7 +215,7 @@ public final class StreamStarts {
         }
         atCheckpoints.tailMap(checkpoint, true).clear();
         if (checkpoint.compareTo(config.epoch().begin()) < 0) {
-            current = null; // A state of an earlier epoch: that with which this one begins is still to come.
+            current = null; // From an earlier epoch: this epoch's initial state is still to come.
         } else {
             atCheckpoints.put(checkpoint, current);
         }
@@ -238,7 +238,7 @@ public final class StreamStarts {
                         new StreamPosition.Left(view, new UniqueIdentifier(epoch, number, Bytes.wrap(certificate)))));
     }
 
-    /** What belongs to earlier states than that of the stable checkpoint is not needed any more. */
+    /** Discards the starts of states older than the stable checkpoint. */
     void discard(SequenceNumber stable) {
         SequenceNumber last = atCheckpoints.floorKey(stable);
         if (last != null) {

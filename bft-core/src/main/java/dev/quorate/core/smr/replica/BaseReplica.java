@@ -32,13 +32,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What a replica does with events whatever its protocol is; what differs is left to the protocol. */
+/** The event handling that all protocols share. Subclasses supply the rest. */
 public abstract class BaseReplica implements ReplicaProtocol {
     protected final ReplicaParts parts;
     protected final Departure departure;
 
     private SequenceNumber executedAtLastTick = SequenceNumber.ZERO;
-    /** Whether a checkpoint is stable below which the store still has everything. */
+    /** Whether the store still holds records below a stable checkpoint. */
     private boolean mustDiscard;
 
     protected BaseReplica(
@@ -55,13 +55,13 @@ public abstract class BaseReplica implements ReplicaProtocol {
 
     // --- what the protocol does
 
-    /** Makes batches of what waits. */
+    /** Makes batches of waiting requests. */
     protected abstract Proposer proposer();
 
     /** Tells the others where the replica is. */
     protected abstract Retransmission retransmission();
 
-    /** The replica has left its view: says so to everybody. */
+    /** The replica has left its view: broadcasts its VIEW-CHANGE. */
     protected abstract void leftFor(View view);
 
     /** A message arrived. */
@@ -70,10 +70,10 @@ public abstract class BaseReplica implements ReplicaProtocol {
     /** The service has judged a prediction. */
     protected abstract void onJudged(Event.Judged event);
 
-    /** What may have become possible by the event; {@code moved} if a checkpoint became stable. */
+    /** Takes any steps that the event has enabled; {@code moved} if a checkpoint became stable. */
     protected abstract void proceed(boolean moved);
 
-    /** What has to be known in the next epoch of what was said in this one. */
+    /** The messages of this epoch that the next one needs. */
     protected List<Verified<? extends Message>> past(ClusterConfig next) {
         return List.of();
     }
@@ -98,16 +98,16 @@ public abstract class BaseReplica implements ReplicaProtocol {
     /** This replica had diverged, and votes again from now on. */
     protected void onMended() {}
 
-    /** Goes on from the records of an earlier life; the stable checkpoint is known already. */
+    /** Resumes from the records of an earlier run; the stable checkpoint is known already. */
     protected abstract void replay(Event.Recovered memory);
 
-    /** What was to be persisted before {@code ticket} was asked for is durable. */
+    /** All records persisted before {@code ticket} was requested are durable. */
     protected void onKept(long ticket) {}
 
-    /** A checkpoint became stable, and records below it go: keeps anew what is among them and still needed. */
+    /** Records below a new stable checkpoint are about to be discarded: stores those still needed again. */
     protected abstract void persistAgain();
 
-    /** Whether a restart could do without what was kept before the stable checkpoint, but for what is kept anew. */
+    /** Whether a restart can do without the records below the stable checkpoint, apart from those stored again. */
     protected boolean mayDiscard() {
         return true;
     }
@@ -115,7 +115,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
     /** A status interval has passed. */
     protected abstract void tick();
 
-    /** A status interval has passed, and everything else that hangs on it is done, but for the replica's own status. */
+    /** Called at the end of a status interval, after all other periodic work except sending the replica's status. */
     protected abstract void endTick();
 
     // --- what all of them do
@@ -176,7 +176,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.effects.report(new Notice.FellBehind(parts.execution.executed(), parts.window.low()));
         }
         proceed(moved);
-        moved = parts.window.low().isAfter(stableBefore); // Perhaps only now.
+        moved = parts.window.low().isAfter(stableBefore); // It may have moved only now.
         mustDiscard |= moved;
         boolean discards = mustDiscard && mayDiscard();
         if (moved || discards) {
@@ -192,9 +192,9 @@ public abstract class BaseReplica implements ReplicaProtocol {
         return parts.effects.take();
     }
 
-    /** Goes on as itself after a restart. */
+    /** Resumes from the store after a restart. */
     private void recover(Event.Recovered memory) {
-        // Whether its own states were right, one who has forgotten what it said cannot tell.
+        // A replica that has lost its memory cannot tell whether its own states were right.
         if (!memory.amnesic()) {
             memory.states().forEach((at, state) -> parts.execution.recall(at, state.bookkeeping()));
         }
@@ -218,24 +218,27 @@ public abstract class BaseReplica implements ReplicaProtocol {
         if (!memory.first()) {
             parts.restored();
         }
-        requireKept(parts.effects.take(), memory.records()); // All of that was said and done in an earlier life.
+        requireKept(parts.effects.take(), memory.records()); // An earlier run already applied these effects.
         proposer().continueAfter(proposed());
         parts.stateTransfer.recover(memory.amnesic() ? stable(memory.states()) : memory.states());
     }
 
-    /** What recovering leads to is not carried out: so it must not lead to anything that would have to be kept first. */
+    /** The effects of recovery are dropped, so they must not include a record that is missing from the store. */
     private void requireKept(List<Effect> done, List<Verified<? extends Message>> records) {
         Set<Bytes> kept = records.stream().map(Verified::frame).collect(Collectors.toCollection(TreeSet::new));
         for (Effect effect : done) {
             if (effect instanceof Effect.Persist persist && !kept.contains(persist.record())) {
-                parts.effects.add(new Effect.Halt("its store lacks a record on which others in it rest, needed up to "
+                parts.effects.add(new Effect.Halt("its store lacks a record that other records depend on, needed up to "
                         + persist.sequenceNumber() + ". Delete its store, and start it again: then it rejoins"));
                 return;
             }
         }
     }
 
-    /** The state for which a quorum vouches: who has forgotten what it said cannot tell whether its own ones were right. */
+    /**
+     * The state for which a quorum vouches: a replica that has lost its memory cannot tell whether its own states were
+     * right.
+     */
     private NavigableMap<SequenceNumber, StateImage> stable(NavigableMap<SequenceNumber, StateImage> states) {
         StableCertificate proof = parts.checkpoints.certificate();
         SequenceNumber at = proof.sequenceNumber();
@@ -244,7 +247,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         return isProven ? states.subMap(at, true, at, true) : Collections.emptyNavigableMap();
     }
 
-    /** A crash may leave a part of what an event has stored. So the proof comes before what is only in order above it. */
+    /** A crash may leave only some of an event's records, so the proof is stored before those that depend on it. */
     private void keepProof() {
         Stable proof = new Stable(parts.self, parts.checkpoints.certificate());
         parts.effects.persistFirst(
@@ -290,7 +293,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         parts.backlog.onTick(isLeftBehind());
         boolean needsState = parts.backlog.isHopeless() || parts.checkpoints.hasDiverged();
         StableCertificate stable = parts.checkpoints.certificate();
-        // Before the first one is stable there is none to fetch, also for a replica that has contradicted itself.
+        // Before the first stable checkpoint there is no state to fetch, even for a replica that contradicted itself.
         boolean isThereOne = stable.sequenceNumber().isAfter(SequenceNumber.ZERO);
         if (needsState && isThereOne && !parts.stateTransfer.isRunning()) {
             parts.stateTransfer.start(stable);

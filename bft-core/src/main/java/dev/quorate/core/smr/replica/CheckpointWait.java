@@ -3,15 +3,15 @@ package dev.quorate.core.smr.replica;
 import dev.quorate.core.SequenceNumber;
 
 /**
- * For how long a replica that rejoins has waited for a checkpoint to become stable, as far as that was up to the primary,
- * which proposes null batches while there is nothing else to order. One that does not would have it wait for ever.
+ * Measures how long the primary has kept a rejoining replica waiting for a stable checkpoint. A primary with nothing
+ * else to order must propose null batches, or the replica would wait for ever.
  */
 final class CheckpointWait {
     private SequenceNumber stable = SequenceNumber.ZERO;
     private SequenceNumber scheduled = SequenceNumber.ZERO;
     private long ticks;
 
-    /** A new view: its primary gets its time. */
+    /** A new view: its primary gets the full timeout. */
     void startOver() {
         ticks = 0;
     }
@@ -20,10 +20,10 @@ final class CheckpointWait {
      * A status interval has passed.
      *
      * @param isNeeded whether somebody waits for a checkpoint that is not stable yet
-     * @param stableNow the last one that is
-     * @param isIdle whether this replica has nothing to execute, and could
-     * @param scheduledNow up to where it was ordered, null batches included
-     * @return for how many intervals nothing was ordered that could have been
+     * @param stableNow the last stable checkpoint
+     * @param isIdle whether this replica is ready to execute, but has no batch
+     * @param scheduledNow the last position ordered, null batches included
+     * @return for how many intervals the primary could have ordered something, but did not
      */
     long onTick(boolean isNeeded, SequenceNumber stableNow, boolean isIdle, SequenceNumber scheduledNow) {
         if (!isNeeded || stableNow.isAfter(stable) || !scheduledNow.equals(scheduled)) {

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * How this replica leaves an epoch that has ended. A member of the next epoch goes there at once, and still tells others how
- * this one ended. One that was removed stays for {@value #FAREWELL_TICKS} ticks to tell them: perhaps nobody else can. A
- * restart begins these anew.
+ * How this replica leaves an epoch that has ended. A member of the next epoch goes there at once, and still tells
+ * others how this one ended. One that was removed stays for {@value #FAREWELL_TICKS} ticks to tell them: perhaps nobody
+ * else can. A restart resets the count.
  */
 public final class Departure {
     static final int FAREWELL_TICKS = 50;
@@ -35,7 +35,7 @@ public final class Departure {
     private int ticks;
     private boolean done;
 
-    /** @param past what has to be known in the next epoch of what was said in this one */
+    /** @param past the messages of this epoch that the next one needs */
     Departure(
             ClusterConfig config, ReplicaParts parts, Function<ClusterConfig, List<Verified<? extends Message>>> past) {
         this.config = config;
@@ -43,7 +43,7 @@ public final class Departure {
         this.past = past;
     }
 
-    /** Somebody shows how this epoch ended. A replica that is about to have the last state waits for its own. */
+    /** A peer proves how this epoch ended. A replica that is about to reach the last state finishes it first. */
     public void onHandover(Verified<Handover> handover) {
         boolean isOfThisEpoch =
                 handover.envelope().membershipEpoch() == config.epoch().code();
@@ -95,8 +95,8 @@ public final class Departure {
             prepareIfProven();
         }
         if (end != null && (!removed || ticks >= FAREWELL_TICKS)) {
-            // Nothing that was said in this epoch binds anybody in the next. But one who has forgotten what it said may
-            // have been there before, unless the epoch has ended for its sake.
+            // No message of this epoch is binding in the next. But a replica that has lost its memory may already have
+            // taken part in the next one, unless its own REJOIN ended this epoch.
             boolean amnesic = parts.mode() == Mode.LEARNING
                     && !parts.rejoins.isOwn(end.message().configuration());
             if (parts.mode() == Mode.LEARNING && !amnesic) {

@@ -51,12 +51,12 @@ final class Pipeline {
         while (!open.isEmpty() && !open.element().at().isAfter(last)) {
             long millis = nowMillis - open.remove().sinceMillis();
             if (millis >= 0) { // Else the clock was set back, and this would be the best time of all.
-                add(Math.max(1, millis), nowMillis); // A clock with milliseconds says 0 for what takes a part of one.
+                add(Math.max(1, millis), nowMillis); // A millisecond clock measures 0 for anything shorter.
             }
         }
     }
 
-    /** What was proposed is not to be waited for: the view has changed. */
+    /** The view has changed: stops waiting for the open proposals. */
     void startOver() {
         open.clear();
     }

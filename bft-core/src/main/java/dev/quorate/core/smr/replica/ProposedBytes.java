@@ -20,7 +20,7 @@ public final class ProposedBytes {
     private final int positions;
     private final long share;
     private final long largest;
-    /** So many sections matter at a time: those of a window, and of as much below it. */
+    /** How many sections matter at a time: those of the window, and as many below it. */
     private final long sections;
 
     private View view = View.ZERO;
@@ -43,7 +43,7 @@ public final class ProposedBytes {
         return in(current, at) + length <= share + largest;
     }
 
-    /** The primary of the current view has proposed that. */
+    /** Counts a proposal of the current view's primary. */
     public void add(View current, SequenceNumber at, int length) {
         bytes.put(section(at), in(current, at) + length);
         bytes.headMap(section(at) - sections, true).clear();

@@ -20,8 +20,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Makes batches of what waits, at the primary. Batches form by themselves: the first request goes out at once, and while
- * proposals are open the others gather until the driver has handed over all that arrived. No timer delays anything.
+ * Makes batches of waiting requests, at the primary. Batches form by themselves: the first request goes out at once,
+ * and while proposals are open the others gather until the driver has handed over all that arrived. No timer delays
+ * anything.
  *
  * <p>If the service predicts, it is asked first, for one batch at a time.
  */
@@ -51,7 +52,7 @@ public final class Proposer {
     private boolean hasFilled;
     /** The REJOIN that was proposed last in this view. */
     private Optional<Verified<Rejoin>> lastRejoin = Optional.empty();
-    /** What has to stand at a position by itself. */
+    /** The batch that a position is reserved for, if any. */
     private Function<SequenceNumber, Optional<Batch>> fixed = at -> Optional.empty();
 
     private Predicate<SequenceNumber> isReady = at -> true;
@@ -73,10 +74,10 @@ public final class Proposer {
     }
 
     /**
-     * At some positions something has to stand by itself.
+     * Reserves some positions for fixed batches.
      *
-     * @param what that is, at each position
-     * @param whether it is there, so that this replica may propose at a position
+     * @param what the batch for each position, if any
+     * @param whether tests that the batch is available, so that this replica may propose at a position
      */
     public void set(Function<SequenceNumber, Optional<Batch>> what, Predicate<SequenceNumber> whether) {
         fixed = what;
@@ -144,7 +145,7 @@ public final class Proposer {
         hasFilled = false;
     }
 
-    /** Proposes what has to stand at the next position, if there is anything. */
+    /** Proposes the batch that the next position is reserved for, if any. */
     private boolean proposeFixed() {
         Optional<Batch> due = fixed.apply(lastProposed.next());
         due.ifPresent(this::propose);
@@ -162,8 +163,8 @@ public final class Proposer {
     }
 
     /**
-     * Whether one may be proposed that cannot wait for fewer to be open: as many are as ever may be. So it is with null
-     * batches, which cost little, and what waits for them waits for many.
+     * Whether a batch may be proposed at the maximum pipeline depth, for batches that cannot wait. This includes null
+     * batches: they are cheap, and are needed many at a time.
      */
     private boolean mayFill() {
         return mayPropose(pipeline.deepest());

@@ -38,10 +38,10 @@ import java.util.function.Supplier;
 
 /** What every protocol is built of, put together for one replica. */
 public final class ReplicaParts {
-    /** At the end of the window, requests wait so many times longer before the primary is blamed. */
+    /** At the end of the window, requests wait longer by this factor before the primary is blamed. */
     private static final int SLOWER_AT_END = 8;
 
-    /** For so many status intervals at most, large results hold up execution at one checkpoint. */
+    /** The most status intervals for which large results may delay execution at one checkpoint. */
     private static final int LONGEST_FOR_RESULTS = 50;
 
     private static final byte[] REJOIN_DOMAIN = "quorate-rejoin\0".getBytes(StandardCharsets.US_ASCII);
@@ -73,11 +73,11 @@ public final class ReplicaParts {
 
     private SequenceNumber stableBefore = SequenceNumber.ZERO;
 
-    /** Whether this replica has forgotten what it said: until the epoch ends. */
+    /** Whether this replica has lost its memory. Stays set until the epoch ends. */
     private boolean hasForgotten;
     /** Whether the service has finished nothing in a whole status interval, though it has something to do. */
     private boolean serviceIsBusy;
-    /** What this replica may have acknowledged to clients without having the state any more is at most at this position. */
+    /** The highest position that this replica may have acknowledged to clients from a state that it no longer has. */
     private SequenceNumber acknowledged = SequenceNumber.ZERO;
 
     /** Makes the checkpoints of a replica, which tests replace. */
@@ -169,7 +169,7 @@ public final class ReplicaParts {
         return mode().permits(permission);
     }
 
-    /** This replica has forgotten what it said: it only listens in this epoch. */
+    /** This replica has lost its memory: it only listens in this epoch. */
     void learn() {
         hasForgotten = true;
     }
@@ -212,14 +212,14 @@ public final class ReplicaParts {
     }
 
     /**
-     * Whether it is this replica's own service that keeps it from going on in its view: it has been busy with the same
-     * batch, or with writing its state before that, for a whole status interval.
+     * Whether this replica's own service blocks its progress in its view: it has been busy with the same batch, or with
+     * writing its state before that, for a whole status interval.
      */
     boolean isBusy() {
         return serviceIsBusy && synchronizer.isActive();
     }
 
-    /** Whoever says REJOIN says it to all. A faulty one may leave out the primary, and have it suspected for that. */
+    /** A correct replica sends REJOIN to all. A faulty one may skip the primary to get it suspected. */
     private void passOnRejoins() {
         if (synchronizer.isActive() && !isPrimary()) {
             for (Verified<Rejoin> rejoin : rejoins.toPassOn(Retransmission.idleTicks(this))) {

@@ -25,7 +25,7 @@ public final class RequestHandler {
         this.fastReads = fastReads;
     }
 
-    /** Says which id a new session may use; nothing as long as this replica does not know which ones were evicted. */
+    /** Tells a client which id a new session may use, but not until this replica knows which ones were evicted. */
     private void answerQuestion(RequestId question) {
         if (!parts.execution.isInstalling()) {
             long usable = parts.sessions.usableSession(question);
@@ -46,7 +46,7 @@ public final class RequestHandler {
         if (answer.isPresent()) {
             parts.replies.again(id, answer.get(), parts.view());
             if (fastReads) {
-                // A primary may have left somebody out whose reply the client needs: shows them that they are behind.
+                // The primary may have left out a replica whose reply the client needs: show it that it is behind.
                 announce.run();
             }
             return;
@@ -59,7 +59,7 @@ public final class RequestHandler {
         if (offer == RequestPool.Offer.REFUSED) {
             parts.effects.reject(RejectionReason.QUOTA_EXCEEDED, request);
         } else if (offer == RequestPool.Offer.ADDED && !parts.isPrimary()) {
-            // Only when it is new: two replicas that take each other for the primary must not play ball with it.
+            // Only when it is new: two replicas that take each other for the primary must not bounce it back and forth.
             parts.effects.add(new Effect.Send(parts.primary(), request));
         }
     }

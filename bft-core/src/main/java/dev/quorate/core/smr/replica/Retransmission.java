@@ -19,15 +19,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * When a replica tells the others where it is, and what it repeats whatever the protocol. Queues to slow peers are
+ * Decides when a replica sends its status, and resends the messages common to all protocols. Queues to slow peers are
  * bounded and drop when full, so the protocol itself repairs loss: a replica that lacks something and makes no progress
  * broadcasts its status, and its peers send what comes next; a replica that lacks nothing does it now and then.
  *
- * <p>While nothing changes the repetitions become rarer, down to the pace of a replica that lacks nothing: what was asked
- * for may be on its way, and asking for it more often makes the way longer.
+ * <p>While nothing changes the repetitions become rarer, down to the pace of a replica that lacks nothing: what was
+ * asked for may be on its way, and asking for it more often only delays it.
  *
- * <p>Budget: to each peer in a status interval the votes for checkpoints that are not stable and the proof of the one
- * that is, once each.
+ * <p>Budget: in a status interval, each peer gets the votes for checkpoints that are not stable and the proof of the
+ * stable one, once each.
  */
 public final class Retransmission {
     private static final int FORWARDED_REQUESTS = 64;
@@ -38,7 +38,7 @@ public final class Retransmission {
         /** The protocol's status message, for everybody. */
         Verified<? extends ReplicaMessage> status();
 
-        /** How far the protocol is, in whatever it counts: another value if something came that was lacking. */
+        /** The protocol's own measure of progress: it changes when a missing message arrives. */
         long position();
 
         /** Whether anything is under way beyond {@code executed}. */
@@ -59,7 +59,7 @@ public final class Retransmission {
     private final Duration interval;
     private final long idleTicks;
 
-    /** Who got the votes, and who the proof, in this interval. */
+    /** The peers that were sent the votes, and those that were sent the proof, in this interval. */
     private final Set<ReplicaId> gotVotes = new TreeSet<>();
 
     private final Set<ReplicaId> gotProof = new TreeSet<>();
@@ -120,7 +120,7 @@ public final class Retransmission {
         parts.effects.add(new Effect.StartTimer(TIMER, interval));
     }
 
-    /** Tells everybody now, but only once in an interval. */
+    /** Broadcasts the status now, but only once in an interval. */
     public void announce() {
         if (!announced) {
             announced = true;
@@ -153,8 +153,8 @@ public final class Retransmission {
     }
 
     /**
-     * What was passed on to the primary may have been lost, or refused. While others are served, that is likely only of
-     * requests for which the primary would soon be suspected.
+     * A request forwarded to the primary may have been lost or refused. While other requests are served, that is likely
+     * only for one so old that the primary will soon be suspected.
      */
     private void forwardWaiting(long waited) {
         if (!parts.isPrimary()) {
@@ -166,13 +166,13 @@ public final class Retransmission {
 
     /** A peer's status says that it has executed up to {@code executed}. */
     public void onPeerExecuted(SequenceNumber executed) {
-        // No peer can be believed to be further than the window reaches: a lie costs a STATUS now and then.
+        // Ignore claims beyond the window. A lie then costs only an occasional STATUS.
         if (!executed.isAfter(parts.window.high()) && executed.isAfter(highestSeenElsewhere)) {
             highestSeenElsewhere = executed;
         }
     }
 
-    /** Helps a peer, whose stable checkpoint is at {@code stable}, to this replica's, and to the ones after that. */
+    /** Helps a peer advance from {@code stable} to this replica's stable checkpoint and to later ones. */
     public void sendCheckpoints(ReplicaId peer, SequenceNumber stable) {
         if (parts.window.low().isAfter(stable)) {
             prove(peer);
@@ -180,7 +180,7 @@ public final class Retransmission {
         if (!gotVotes.add(peer)) {
             return;
         }
-        // Any of these may have been lost; and where f replicas are faulty, every one of the others' is needed.
+        // Any of these may have been lost, and with f faulty replicas every correct vote is needed.
         for (Verified<Checkpoint> vote : parts.checkpoints.ownVotes(stable)) {
             send(peer, vote);
         }

@@ -22,8 +22,9 @@ public final class ValuesCheck {
         ACCEPTED,
         REFUSED,
         /**
-         * The time is too long ago. Perhaps the proposal was on its way for long, or this replica was stopped: so nobody is
-         * blamed. If it is the primary's clock nothing gets committed, and what waits counts against it.
+         * The time is too long ago. Perhaps the proposal was on its way for long, or this replica was stopped: so
+         * nobody is blamed. If the primary's clock is wrong, nothing commits, and the waiting requests count against
+         * it.
          */
         TOO_LATE,
         /** The service has been asked, or the time has not come. */
@@ -32,7 +33,7 @@ public final class ValuesCheck {
 
     /** What a replica thinks of the values in one proposal. */
     public static final class Judgement {
-        /** Null before it looked. */
+        /** Null until the proposal has been checked. */
         private Verdict verdict;
 
         /** This replica voted for it before a restart. */

@@ -5,19 +5,19 @@ import dev.quorate.core.wire.Verified;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What waits of one session, in a {@link RequestPool}. */
+/** The waiting requests of one session, in a {@link RequestPool}. */
 final class PendingSession {
     final NavigableMap<Long, Verified<Request>> requests = new TreeMap<>();
     /**
-     * When the requests came, by the replica's clock, or when one came that has to execute before them, if that was
-     * later: until then a primary could not have ordered them.
+     * When each request arrived, by the replica's clock, or when a predecessor arrived, if that was later. A primary
+     * could not have ordered it sooner.
      */
     final NavigableMap<Long, Long> arrivedMillis = new TreeMap<>();
     /** The number that executes next. */
     long next;
 
     long nextToPropose;
-    /** The tick at which the session's next request came to be waited for. */
+    /** The tick at which the session's next request began to wait. */
     long since;
     /** The request that is passed on to the primary, and when it is due again. */
     long passedOn;
@@ -35,12 +35,12 @@ final class PendingSession {
         arrivedMillis.tailMap(number, false).replaceAll((later, before) -> Math.max(before, nowMillis));
     }
 
-    /** For how many ticks the session's next request has waited; 0 if that is not here. */
+    /** For how many ticks the session's next request has waited; 0 if it has not arrived. */
     long waited(long now) {
         return requests.containsKey(next) ? now - since : 0;
     }
 
-    /** Whether it is time to pass on the first request; the next time for the same one is later. */
+    /** Whether it is time to forward the first request. Repeats of the same request back off. */
     boolean takesTurn(long now, long longest) {
         long first = requests.firstKey();
         if (first != passedOn) {

@@ -19,12 +19,12 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * What a replica sends to clients (Castro and Liskov 1999, section 5.1, "reducing communication"): of a large result one
- * replica, which the request's number chooses, sends the whole, and the others its digest. A client that does not get
- * the whole asks again, and then everybody sends it.
+ * What a replica sends to clients (Castro and Liskov 1999, section 5.1, "reducing communication"): one replica, chosen
+ * by the request's number, sends a large result in full, and the others send its digest. A client that does not get the
+ * full result asks again, and then all replicas send it.
  *
- * <p>Budget: what a request that was executed before has brought, once in a status interval. Requests are transferable,
- * so anybody may ask, again and again, for large results that go to somebody else.
+ * <p>Budget: the result of an executed request is resent once in a status interval. Requests are transferable, so
+ * anybody may ask, again and again, for large results that go to somebody else.
  */
 public final class Replies {
     private final ReplicaId self;
@@ -52,8 +52,8 @@ public final class Replies {
     }
 
     /**
-     * A request is asked again that has been executed before. Without a value the answer is no longer than the question,
-     * and needs no budget.
+     * Answers a repeat of an executed request. Without a value the answer is no longer than the question, and needs no
+     * budget.
      */
     public void again(RequestId request, Result result, View view) {
         if (result.value().isEmpty() || answeredAgain.add(request)) {
@@ -83,7 +83,9 @@ public final class Replies {
         effects.add(new Effect.SendToClient(read.client(), read.session(), sealer.seal(reply)));
     }
 
-    /** Tells a client that this replica does not answer its read: without enough others the client has it ordered. */
+    /**
+     * Tells a client that this replica does not answer its read: if too few others do, the client has the read ordered.
+     */
     public void cannotRead(RequestId read, SequenceNumber executed) {
         read(read, executed, Result.error(Result.Outcome.SERVICE_FAILED));
     }

@@ -19,10 +19,10 @@ import java.util.TreeMap;
  * The requests that wait to be ordered or executed. Sessions take turns, so that no client waits behind another's
  * flood, and a session's requests leave in the order of their numbers.
  *
- * <p>Bounds: {@code S_c} sessions for each client, {@code W_c} requests for each session beyond what it has executed, and
- * the bytes of {@link Limits#pendingBytesPerClient()} and {@link Limits#pendingBytes()}. A session's next request always fits
- * into its client's share: requests that nothing can be done with yet make way for it. When all clients together have too
- * much, the one that has most makes way.
+ * <p>Bounds: {@code S_c} sessions for each client, {@code W_c} requests for each session beyond what it has executed,
+ * and the bytes of {@link Limits#pendingBytesPerClient()} and {@link Limits#pendingBytes()}. A session's next request
+ * always fits into its client's share: requests that cannot be ordered yet are dropped for it. When all clients
+ * together have too much, the client with the most loses requests.
  */
 public final class RequestPool {
     /** What became of a request. */
@@ -66,7 +66,7 @@ public final class RequestPool {
     private Waits waits = Waits.NONE;
 
     /**
-     * How long requests that came here before they were ordered had to wait for that.
+     * How long the requests in this pool waited to be ordered.
      *
      * @param requests how many
      * @param millis the sum of their times
@@ -140,10 +140,10 @@ public final class RequestPool {
     }
 
     /**
-     * Drops the oldest session of a client whose next request is not here: nothing of it can be ordered, and a client
-     * that has given it up may never send what is missing. A request that is its own session's next displaces any such
-     * session: backups that have only this request wait for it, and no primary must refuse what others wait for. One
-     * that is not displaces an older session only.
+     * Drops a client's oldest session whose next request is missing: none of its requests can be ordered, and the
+     * client may have abandoned it. A request that is next in its session displaces any such session, because backups
+     * that hold only this request wait for it, so the primary must not refuse it. Other requests displace only older
+     * sessions.
      *
      * @param isNext whether the request that needs the room is the next one of its session
      */
@@ -159,7 +159,7 @@ public final class RequestPool {
         return false;
     }
 
-    /** Makes room for a request of so many bytes; returns whether there is. */
+    /** Makes room for a request of {@code needed} bytes. Returns whether it succeeded. */
     private boolean makeRoom(ClientId wanting, long needed, boolean isNext) {
         while (true) {
             boolean fitsIntoShare = bytesOf(wanting) + needed <= bytesPerClient;
@@ -194,7 +194,7 @@ public final class RequestPool {
     }
 
     /**
-     * Drops the last request of one of a client's sessions, of the newest one for which there is any.
+     * Drops the last request of the client's newest session that has one to drop.
      *
      * @param alsoNext whether it may be the next one of its session
      */
@@ -230,7 +230,7 @@ public final class RequestPool {
 
     private void enqueue(Key key, PendingSession waiting) {
         if (waiting.requests.containsKey(waiting.nextToPropose)) {
-            ready.add(key); // Whoever has a turn already keeps it.
+            ready.add(key); // A session that is already queued keeps its place.
         }
     }
 
@@ -260,8 +260,8 @@ public final class RequestPool {
     }
 
     /**
-     * A batch passed that held {@code request}, and its session has now been given to the service up to {@code
-     * scheduled}. What is still waited for becomes ready again if it was passed over.
+     * A batch with {@code request} was scheduled, and its session has now been given to the service up to
+     * {@code scheduled}. Waiting requests that were skipped become ready again.
      */
     public void settle(RequestId request, long scheduled, long nowMillis) {
         Key key = new Key(request.client(), request.session());
@@ -285,7 +285,7 @@ public final class RequestPool {
         }
     }
 
-    /** The session table is another one: what it has executed, or evicted, leaves. */
+    /** The session table was replaced: drops the requests that it shows as executed or evicted. */
     public void settleAll(SessionTable table, long nowMillis) {
         for (PendingSession waiting : List.copyOf(sessions.values())) {
             RequestId any = waiting.requests.firstEntry().getValue().message().id();
@@ -302,10 +302,7 @@ public final class RequestPool {
         tick++;
     }
 
-    /**
-     * For how many ticks the request has waited that has waited longest, of those that could have been ordered: each
-     * session's next.
-     */
+    /** The longest wait, in ticks, of any request that could have been ordered: the next of each session. */
     public long oldestWaiting() {
         return sessions.values().stream()
                 .mapToLong(waiting -> waiting.waited(tick))
@@ -320,7 +317,7 @@ public final class RequestPool {
         return taken;
     }
 
-    /** A new view: whatever was proposed may have been lost, and a new primary gets its time. */
+    /** A new view: whatever was proposed may have been lost, and a new primary gets the full timeout. */
     public void startOver(long nowMillis) {
         ready.clear();
         waits = Waits.NONE;
@@ -333,7 +330,7 @@ public final class RequestPool {
         });
     }
 
-    /** Forgets what waits of a session that cannot execute any more. */
+    /** Drops the waiting requests of a session that cannot execute any more. */
     public void drop(RequestId request) {
         Key key = new Key(request.client(), request.session());
         if (sessions.containsKey(key)) {
@@ -342,8 +339,8 @@ public final class RequestPool {
     }
 
     /**
-     * A session of {@code client} was opened, which may have evicted another: what waits of those that cannot execute any
-     * more leaves. No primary orders it, so none must be blamed for it.
+     * A session of {@code client} was opened, which may have evicted another: drops the requests of evicted sessions.
+     * No primary orders them, so none may be blamed for them.
      */
     public void dropEvicted(ClientId client, SessionTable table) {
         for (PendingSession waiting : List.copyOf(ofClient(client).values())) {
@@ -364,11 +361,12 @@ public final class RequestPool {
     }
 
     /**
-     * What to pass on to the primary again: the first request of each session, since it has to execute before any other
-     * of the session can. The same request is due again after one tick, two, four and so on, and at once in a new view.
+     * The requests to forward to the primary again: the first request of each session, since it has to execute before
+     * any other of the session can. The same request is due again after one tick, two, four and so on, and at once in a
+     * new view.
      *
      * @param max how many at most
-     * @param longestTicks the longest time between two turns of the same request
+     * @param longestTicks the longest time between two forwardings of the same request
      * @param waited for how many ticks they have waited at least
      */
     public List<Verified<Request>> toPassOn(int max, long longestTicks, long waited) {

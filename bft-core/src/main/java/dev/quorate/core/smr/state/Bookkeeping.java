@@ -27,7 +27,7 @@ public final class Bookkeeping {
         return new Bookkeeping(head, List.of());
     }
 
-    /** Everything, but of a large result only that it is there. */
+    /** Everything except the values of large results, which are only listed. */
     Bytes table() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {

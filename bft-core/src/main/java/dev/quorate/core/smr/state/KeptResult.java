@@ -14,16 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A result that is kept for a client that asks again. A large one is a part of the state by itself: it is hashed when a state
- * is first written with it, and all later states share it. It is kept in the pieces that states have, so they need no copy, and
- * the heap no long arrays, which may take twice their size.
+ * A result that is kept for a client that asks again. A large one is a part of the state by itself: it is hashed when a
+ * state is first written with it, and all later states share it. It is kept in the same pieces as a state, which avoids
+ * both a copy and long arrays, which may take twice their size.
  */
 final class KeptResult {
-    /** From this size on, in bytes, a result is a part of its own: many files, or much rewriting. */
+    /** Results of at least this many bytes get their own part. Trades the number of files against rewriting. */
     static final int LARGE_BYTES = 16 << 10;
 
     private final RequestId request;
-    /** Of all results that were ever kept: the order in which they were executed. */
+    /** Its index in execution order, among all results ever kept. */
     private final long order;
 
     private final Result.Outcome outcome;
@@ -70,7 +70,7 @@ final class KeptResult {
         return new Result(outcome, Bytes.wrap(value.array()));
     }
 
-    /** What it counts for against {@code keptResultBytes}. */
+    /** The bytes that it counts against {@code keptResultBytes}. */
     long bytes() {
         return (long) length + Limits.RESULT_OVERHEAD;
     }

@@ -20,13 +20,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The results of what executed last, for clients that ask again: replicated state. It changes only when a batch is
- * complete, by what is in that batch, and so it is the same at every correct replica after the same batches, however much
- * more each has given the service already.
+ * The most recent results, for clients that ask again: replicated state. It changes only when a batch is complete,
+ * based only on that batch, and so it is the same at every correct replica after the same batches, however much more
+ * each has given the service already.
  *
- * <p>Bounds: {@code W_c} results for each session, and {@link Limit#KEPT_RESULT_BYTES} in all. Where that is not enough,
- * the client that takes most of it loses its oldest result: whoever takes no more than an equal share loses nothing to
- * others.
+ * <p>Bounds: {@code W_c} results for each session, and {@link Limit#KEPT_RESULT_BYTES} in all. Where that is not
+ * enough, the client that takes most of it loses its oldest result: a client that takes no more than an equal share
+ * loses nothing to others.
  */
 final class KeptResults {
     /** What is kept for one client at one moment, in the order in which it was executed. */
@@ -63,7 +63,7 @@ final class KeptResults {
     private final int perSession;
     private final long maxBytes;
     private final NavigableMap<ClientId, Client> clients = new TreeMap<>();
-    /** Those that have any, the one that takes most at the end. */
+    /** The clients that have kept results, the largest last. */
     private final NavigableSet<Client> byBytes = new TreeSet<>(
             Comparator.comparingLong((Client client) -> client.bytes).thenComparing(client -> client.id));
 
@@ -113,7 +113,7 @@ final class KeptResults {
         }
     }
 
-    /** The session is no more. */
+    /** Drops the results of a session that no longer exists. */
     void removeSession(ClientId of, long session) {
         Client client = clients.get(of);
         if (client != null && client.sessions.containsKey(session)) {
@@ -126,7 +126,7 @@ final class KeptResults {
         }
     }
 
-    /** Keeps nothing for others than these. */
+    /** Drops the results of all other clients. */
     void retain(Set<ClientId> admitted) {
         for (Client client : List.copyOf(clients.values())) {
             if (!admitted.contains(client.id)) {
@@ -172,7 +172,7 @@ final class KeptResults {
         return taken;
     }
 
-    /** What is kept now, of each client: equal for equal ones. Costs something for clients that have changed only. */
+    /** Each client's current results; equal contents give equal lists. Copies only clients that have changed. */
     List<OfClient> freeze() {
         List<OfClient> all = new ArrayList<>(clients.size());
         for (Client client : clients.values()) {
@@ -184,7 +184,7 @@ final class KeptResults {
         return all;
     }
 
-    /** Replaces everything by what was frozen, and then encoded: how many clients, and each of them. */
+    /** Replaces all results with encoded ones: the number of clients, then each client. */
     void decode(DataInputStream in, InputStream large) throws IOException {
         clients.clear();
         byBytes.clear();

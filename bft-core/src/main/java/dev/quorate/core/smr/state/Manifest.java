@@ -34,7 +34,7 @@ public final class Manifest {
         return Bytes.wrap(manifest.array());
     }
 
-    /** What stands for a state with that top at one sequence number. */
+    /** The root digest of a state with this top at one sequence number. */
     public static Digest root(SequenceNumber at, Bytes top) {
         byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(at.value()).array();
         return Digest.sha256(DOMAIN, number, Digest.sha256(top).toArray());
@@ -48,7 +48,7 @@ public final class Manifest {
         });
     }
 
-    /** How many pages a manifest is sent in; 0 if in none. */
+    /** How many pages a manifest is sent in; 0 if it is not paged. */
     static int pages(Bytes manifest) {
         boolean isShort = manifest.length() <= Long.BYTES + MAX_DIGESTS * Digest.LENGTH;
         return isShort ? 0 : (manifest.length() + PAGE_BYTES - 1) / PAGE_BYTES;

@@ -2,13 +2,13 @@ package dev.quorate.core.smr.state;
 
 import dev.quorate.core.SequenceNumber;
 
-/** How far one session is. */
+/** The progress of one session. */
 final class Session {
     /** The last number given to the service. */
     private long scheduled;
     /** The last number that the service has executed. */
     private long completed;
-    /** The batch that last touched it: what eviction goes by. */
+    /** The last batch that used this session. Decides which session is evicted. */
     private SequenceNumber lastUsed;
 
     Session() {}

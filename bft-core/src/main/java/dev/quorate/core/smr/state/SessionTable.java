@@ -25,18 +25,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * How far each session is: replicated state, the same at every correct replica after the same batches. It makes every
- * request execute exactly once and in the order of its session.
+ * The progress of each session: replicated state, the same at every correct replica after the same batches. It makes
+ * every request execute exactly once and in the order of its session.
  *
- * <p>Bounds: {@code S_c} sessions for each client, one of which never pushes out another client's; for the results, see
- * {@link KeptResults}. Not final: tests put in tables that forget, to see that somebody notices.
+ * <p>Bounds: {@code S_c} sessions for each client, and no client evicts another's; for the results, see
+ * {@link KeptResults}. Not final: tests substitute tables that forget, to check that the fault is detected.
  */
 public class SessionTable {
     /** What becomes of a request when its batch executes. */
     public enum Admission {
-        /** It is its session's next. */
+        /** It is next in its session. */
         EXECUTE,
-        /** It is not its session's next: everybody passes it over. */
+        /** It is not next in its session: every replica skips it. */
         SKIP,
         /** Its session was evicted, so whether it has executed before cannot be told. */
         EVICTED
@@ -47,7 +47,7 @@ public class SessionTable {
         private long highestEvicted;
     }
 
-    /** That a request in the batch at {@code at} took the place of {@code session}. */
+    /** A request in the batch at {@code at} evicted {@code session}. */
     private record Eviction(SequenceNumber at, ClientId client, long session) {}
 
     private static final long STEP = RequestId.SESSION_STEP;
@@ -55,7 +55,7 @@ public class SessionTable {
     private final int sessionsPerClient;
     private final NavigableMap<ClientId, ClientSessions> clients = new TreeMap<>();
     private final KeptResults results;
-    /** Those of batches that are not complete: until then the results are those of before. */
+    /** Evictions by batches that are not complete. The evicted sessions keep their results until then. */
     private final Deque<Eviction> evictions = new ArrayDeque<>();
 
     public SessionTable(Limits limits) {
@@ -170,7 +170,7 @@ public class SessionTable {
     /**
      * The whole table as it is now, equal for equal tables. To be called when every scheduled request is complete.
      *
-     * @param first what else the replica keeps, and stands before it
+     * @param first the replica's other bookkeeping, which precedes the table
      */
     public Bookkeeping freeze(Bytes first) {
         List<KeptResults.OfClient> kept = results.freeze();

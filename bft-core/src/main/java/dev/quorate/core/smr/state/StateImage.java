@@ -22,22 +22,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A replica's whole state at a checkpoint, cut into chunks under a hash tree: the <em>manifest</em> holds the digests of the
- * chunks, and the root is the digest of the manifest. So every part can be checked when it arrives, whoever sent it. The
- * manifest of a large state is sent in pages: see {@link Manifest}. Immutable. No chunk is longer than an array, so a state
- * may be.
+ * A replica's whole state at a checkpoint, cut into chunks under a hash tree: the <em>manifest</em> holds the digests
+ * of the chunks, and the root is the digest of the manifest. So every part can be checked when it arrives, whoever sent
+ * it. The manifest of a large state is sent in pages: see {@link Manifest}. Immutable. Only a chunk has to fit into an
+ * array, so a state may be larger.
  *
- * <p>The replica's bookkeeping has chunks of its own, so that its length does not decide where the service's are cut; so
- * has each {@link SnapshotPart}. Everything else is cut into chunks of {@value #CHUNK_BYTES} bytes.
+ * <p>The replica's bookkeeping has chunks of its own, so that its length does not decide where the service's are cut;
+ * so has each {@link SnapshotPart}. Everything else is cut into chunks of {@value #CHUNK_BYTES} bytes.
  *
- * <p>The bytes: the length of the table of the bookkeeping (4), the table, what the service wrote. If there are large results
- * (see {@link KeptResult}), that length is negated, and followed by theirs (8); and they stand after the table.
+ * <p>The bytes: the length of the table of the bookkeeping (4), the table, what the service wrote. If there are large
+ * results (see {@link KeptResult}), that length is negated, and followed by their total length (8); the results follow
+ * the table.
  */
 public final class StateImage {
     /** The largest chunk, in bytes. */
     public static final int CHUNK_BYTES = SnapshotPart.MAX_PIECE_BYTES;
 
-    /** So many chunks keep the parts of a service apart; what comes after is cut as if it had none. */
+    /** Up to this many chunks, each part starts a new chunk. After that, part boundaries are ignored. */
     static final int MAX_APART = 1 << 20;
 
     private static final int FIRST_BUFFER_BYTES = 1 << 10;
@@ -55,7 +56,7 @@ public final class StateImage {
         return new StateImage(manifest, chunks);
     }
 
-    /** What stands for this state at one sequence number: what CHECKPOINTs carry. */
+    /** The root digest of this state at one sequence number, as sent in CHECKPOINTs. */
     public Digest root(SequenceNumber at) {
         return Manifest.root(at, Manifest.top(manifest));
     }
@@ -86,7 +87,7 @@ public final class StateImage {
         return chunk < chunks.size() ? chunks.get(chunk) : Bytes.EMPTY;
     }
 
-    /** What the replica itself keeps as replicated state, but for large results. */
+    /** What the replica itself keeps as replicated state, except for large results. */
     public Bytes bookkeeping() {
         try (DataInputStream in = new DataInputStream(from(0))) {
             int length = in.readInt();
@@ -109,7 +110,7 @@ public final class StateImage {
         return from(header()[1]);
     }
 
-    /** Where the large results begin, and where what the service wrote does. */
+    /** The offsets of the large results and of the service's data. */
     private long[] header() {
         try (DataInputStream in = new DataInputStream(from(0))) {
             int table = in.readInt();
@@ -152,7 +153,7 @@ public final class StateImage {
         private final Map<Digest, Bytes> previous = new LinkedHashMap<>();
 
         private final SnapshotWriter writer = new ImageWriter(new Cutter());
-        /** As large as it had to be so far: a small state needs no large one. */
+        /** Grows on demand: a small state needs no large buffer. */
         private byte[] chunk = new byte[FIRST_BUFFER_BYTES];
 
         private int filled;

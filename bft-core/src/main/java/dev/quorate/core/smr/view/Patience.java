@@ -7,11 +7,12 @@ import java.time.Duration;
 /**
  * How long a replica waits for a primary: for its NEW-VIEW, and for each request that it has to order.
  *
- * <p>The time doubles when it was too short: it ran out in a view that had brought nothing yet, or that went on while the
- * request waited. If the view had worked and then stopped, the primary has failed, and the next one gets the same time.
+ * <p>The time doubles when it was too short: it ran out in a view that had executed nothing yet, or that made progress
+ * while the request waited. If the view had worked and then stopped, the primary has failed, and the next one gets the
+ * same time.
  *
- * <p>The time halves after {@value #BATCHES} batches if no request waited for more than a quarter of it meanwhile. So where
- * everything is slow it grows until it fits, and then stays.
+ * <p>The time halves after {@value #BATCHES} batches if no request waited for more than a quarter of it meanwhile. So
+ * where everything is slow it grows until it fits, and then stays.
  */
 final class Patience {
     private static final int MAX_DOUBLINGS = 6;
@@ -22,7 +23,7 @@ final class Patience {
 
     private int doublings;
     private boolean wasTooShort;
-    /** Whether the view has brought anything. The first one after a start is taken for one that has. */
+    /** Whether a batch was executed in this view. Assumed true for the first view after a start. */
     private boolean worked = true;
 
     private long ticksSinceBatch;
@@ -41,13 +42,16 @@ final class Patience {
         return Duration.ofMillis(timeoutMillis << doublings);
     }
 
-    /** How many status intervals may end while a request waits: at least two, since the first may end as soon as it has come. */
+    /**
+     * How many status intervals may end while a request waits: at least two, since the first may end as soon as the
+     * request arrives.
+     */
     long ticks() {
         long millis = timeoutMillis << doublings;
         return Math.max(2, (millis + intervalMillis - 1) / intervalMillis);
     }
 
-    /** A status interval has passed, and the oldest request has waited for so many of them. */
+    /** A status interval has passed, and the oldest request has waited for {@code oldestWaiting} of them. */
     void onTick(long oldestWaiting) {
         ticksSinceBatch++;
         longestWait = Math.max(longestWait, oldestWaiting);
@@ -79,7 +83,7 @@ final class Patience {
         startOver();
     }
 
-    /** The next primary has its time from now on. */
+    /** The next primary's timeout starts now. */
     void startOver() {
         wasTooShort = false;
         worked = false;

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Who is where: the highest view in which each replica has been, and the one that it asks for. This replica is among them.
+ * Tracks the highest view in which each replica has been, and the one that it asks for. This replica is among them.
  *
- * <p>A correct replica never goes back, unless it loses its memory. Then it begins again in a lower view, and corrects with
- * its next STATUS what the others know of it. A request for another view counts for as long as it is repeated.
+ * <p>A correct replica never goes back, unless it loses its memory. Then it begins again in a lower view, and its next
+ * STATUS corrects the others' records. A request for another view counts for as long as it is repeated.
  */
 final class PeerViews {
     private record Wish(View view, long expiresAtTick) {}
@@ -30,12 +30,12 @@ final class PeerViews {
         return true;
     }
 
-    /** A replica is in {@code view}: if it was beyond that, it has forgotten it. */
+    /** A replica is in {@code view}: it has forgotten any higher view that it was in. */
     void isNotBeyond(ReplicaId replica, View view) {
         reached.computeIfPresent(replica, (id, known) -> known.compareTo(view) > 0 ? view : known);
     }
 
-    /** A replica asks for {@code view}; unless it does so again, that counts for so many status intervals. */
+    /** A replica asks for {@code view}; unless repeated, the request expires after {@code ticks} status intervals. */
     void asksFor(ReplicaId replica, View view, long ticks) {
         wishes.put(replica, new Wish(view, tick + ticks));
     }
@@ -68,7 +68,7 @@ final class PeerViews {
                 .orElse(View.ZERO);
     }
 
-    /** The lowest view in which {@code count} replicas can meet that have reached {@code view}; empty if fewer have. */
+    /** The lowest view in which {@code count} replicas at or above {@code view} can meet; empty if there are fewer. */
     Optional<View> meetingPoint(View view, int count) {
         return reached.values().stream()
                 .filter(theirs -> theirs.compareTo(view) >= 0)

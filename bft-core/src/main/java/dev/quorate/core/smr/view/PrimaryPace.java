@@ -10,17 +10,17 @@ import java.util.TreeMap;
  * Notices a primary that orders, but slowly: one that delays every proposal to just under the timeout would otherwise
  * stay for ever (Clement et al. 2009, section 4.3; here without their periodic view changes).
  *
- * <p>A period is slow if fewer than {@value #SHARE_PERCENT} % of the requests were ordered that the best period of the
- * last {@code n} views reached, <em>and</em> those that came to this replica before they were ordered waited more than so
- * many times longer than then. Neither alone says anything: with few clients few requests are ordered, and with many
- * clients all wait. To make the second visible, clients send a few requests to all replicas from the start.
+ * <p>A period is slow if it orders fewer than {@value #SHARE_PERCENT} % as many requests as the best period of the last
+ * {@code n} views, <em>and</em> the requests that this replica saw waiting took longer than in that period by more than
+ * the same factor. Neither alone says anything: with few clients few requests are ordered, and with many clients all
+ * wait. To make the second visible, clients send a few requests to all replicas from the start.
  *
- * <p>If everything has become slower for good, the best periods fall out after {@code n} view changes.
+ * <p>If everything has become slower for good, the best periods expire after {@code n} view changes.
  */
 public final class PrimaryPace {
     private static final int SHARE_PERCENT = 50;
     private static final int SLOW_PERIODS = 2;
-    /** Waits below this are nothing to change the view for. */
+    /** Shorter waits do not justify a view change. */
     private static final long HARMLESS_MILLIS = 50;
 
     /** What one period reached; more is better. */
@@ -35,7 +35,7 @@ public final class PrimaryPace {
     private long waitingRequests;
     private long waitingMillis;
     private int slowPeriods;
-    /** What was found first in this view: the reason stays the same, and is not reported again. */
+    /** The first verdict in this view: the reason stays the same, and is not reported again. */
     private String verdict;
 
     /**
@@ -65,7 +65,7 @@ public final class PrimaryPace {
      * A status interval of {@code view} has passed.
      *
      * @param requestsSoFar how many requests were ordered up to now
-     * @param waits how long the requests waited that were ordered in this interval, as far as this replica knew them
+     * @param waits how long the requests ordered in this interval waited, as far as this replica knew them
      * @return why the primary should be suspected; empty if it should not
      */
     public Optional<String> onTick(View view, long requestsSoFar, RequestPool.Waits waits) {
@@ -75,7 +75,7 @@ public final class PrimaryPace {
             return Optional.empty();
         }
         if (waitingRequests == 0) {
-            beginPeriod(requestsSoFar); // Nobody waited where this replica could see it: says nothing either way.
+            beginPeriod(requestsSoFar); // This replica saw no request wait: no evidence either way.
             return Optional.empty();
         }
         Period period = new Period(requestsSoFar - requestsBefore, (double) waitingMillis / waitingRequests);

@@ -32,7 +32,7 @@ public final class Synchronizer {
     /** What a protocol does when its replica changes the view. */
     @FunctionalInterface
     public interface ViewChanger {
-        /** The replica has left its view: says so to everybody. */
+        /** The replica has left its view: broadcasts its VIEW-CHANGE. */
         void leftFor(View view);
     }
 
@@ -101,8 +101,8 @@ public final class Synchronizer {
     // --- reasons to leave
 
     /**
-     * The primary of the current view gives reason to leave: asks for another view. Where no quorum has come no primary is to
-     * blame, and who would go on from there would only be further away from the others.
+     * Suspects the current primary, and asks for another view. Until a quorum has reached this view, its primary is not
+     * to blame, and moving on would only take this replica further from the others.
      */
     public void suspect(String reason) {
         if (!permits(Mode.Permission.CHANGE_VIEWS) || phase == Phase.GATHERING) {
@@ -155,7 +155,7 @@ public final class Synchronizer {
         disconnected.remove(peer);
     }
 
-    /** A lost connection to the primary is a reason to suspect it at once; one to the next primary, to ask for another. */
+    /** Losing the connection to the primary makes it suspect at once. An unreachable next primary is skipped. */
     public void onDisconnected(ReplicaId peer) {
         disconnected.add(peer);
         suspectIfUnreachable();
@@ -182,7 +182,10 @@ public final class Synchronizer {
         }
     }
 
-    /** A peer is in {@code itsView} now. If it was beyond that it has lost its memory: what it said before does not count. */
+    /**
+     * A peer is in {@code itsView} now. If it was in a higher view, it has lost its memory: its earlier messages do not
+     * count.
+     */
     public void onStatus(ReplicaId peer, View itsView) {
         if (!peer.equals(self)) {
             peers.isNotBeyond(peer, itsView);
@@ -198,7 +201,7 @@ public final class Synchronizer {
         }
     }
 
-    /** After a restart: a peer was in {@code itsView}. If that leads to another view, it does with the next tick. */
+    /** After a restart: a peer was in {@code itsView}. Any resulting view change waits for the next tick. */
     public void recall(ReplicaId peer, View itsView) {
         if (!peer.equals(self)) {
             peers.hasBeenIn(peer, itsView);
@@ -247,7 +250,7 @@ public final class Synchronizer {
 
     /** This replica was in {@code was} when it stopped, and goes on there. */
     public void resume(View was, boolean tookPart) {
-        // What recovering leads to is not carried out: the next tick starts the timer.
+        // The effects of recovery are dropped: the next tick starts the timer.
         moveTo(was, tookPart ? Phase.ACTIVE : Phase.GATHERING);
     }
 
@@ -284,7 +287,7 @@ public final class Synchronizer {
         if (permits(Mode.Permission.BLAME)) {
             runOut("its NEW-VIEW did not come");
         } else {
-            phase = Phase.GATHERING; // The next tick starts the timer anew.
+            phase = Phase.GATHERING; // The next tick restarts the timer.
         }
     }
 
@@ -294,9 +297,9 @@ public final class Synchronizer {
     }
 
     /**
-     * A status interval has passed. Whoever has a reason to leave asks again.
+     * A status interval has passed. A replica that still has a reason to leave asks again.
      *
-     * @param oldestWaiting for how many ticks the request has waited that has waited longest
+     * @param oldestWaiting the longest wait of any request, in ticks
      */
     public void onTick(long oldestWaiting) {
         View asked = peers.wishOf(self);
