@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /**
  * The three phases that order a batch (Castro and Liskov 1999, section 4.2, "normal-case operation"). A replica handles
- * what it says itself like what the others say, in the same step: one path counts votes.
+ * its own messages like those of its peers, in the same step: one path counts votes.
  */
 final class NormalCase {
     private static final String OLD_COPY =
@@ -67,7 +67,7 @@ final class NormalCase {
             return;
         }
         int length = prePrepare.batch().map(batch -> batch.encoded().length()).orElse(0);
-        // What it had voted for before a restart it accepts again.
+        // After a restart, the replica accepts again what it had voted for.
         if (!slot.stored && !proposed.fits(prePrepare.view(), prePrepare.sequenceNumber(), length)) {
             state.effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
             state.synchronizer.suspect("it proposed more bytes than fit into the window");
@@ -123,7 +123,7 @@ final class NormalCase {
         progress(slot);
     }
 
-    /** What is stable needs no more votes; and after a restart, what this replica voted for there is not known any more. */
+    /** Stable positions need no more votes, and after a restart this replica no longer knows how it voted there. */
     private boolean mayVote(Slot slot) {
         return state.mayVote() && state.window.contains(slot.sequenceNumber);
     }
@@ -136,7 +136,7 @@ final class NormalCase {
         onPrepare(slot.ownPrepare);
     }
 
-    /** Whoever votes for a batch has its proposal and the batch itself on disk before. */
+    /** Stores the proposal and its batch. Both must be on disk before the vote is sent. */
     private void store(Slot slot) {
         if (slot.stored) {
             return;
@@ -178,7 +178,7 @@ final class NormalCase {
                 .ifPresent(this::accept);
     }
 
-    /** A status interval has passed: the time of what was proposed again may have come. */
+    /** A status interval has passed: the clock may have reached the time of a re-proposed batch. */
     void onTick() {
         for (Slot slot : state.log.all()) {
             if (slot.proposal != null && slot.proposalFrame == null && slot.ownPrepare == null) {
@@ -187,7 +187,7 @@ final class NormalCase {
         }
     }
 
-    /** This replica votes from now on: also for what it has seen before. */
+    /** This replica resumes voting, including on proposals that it has already received. */
     void onVoting() {
         for (Slot slot : state.log.all()) {
             if (slot.ownCommit == null) {
@@ -213,7 +213,7 @@ final class NormalCase {
         }
     }
 
-    /** Phase 2: collects what the backups say. */
+    /** Phase 2: collects the backups' PREPAREs. */
     void onPrepare(Verified<Prepare> received) {
         Prepare prepare = received.message();
         if (fits(received, prepare.view(), prepare.sequenceNumber())) {
@@ -222,7 +222,7 @@ final class NormalCase {
         }
     }
 
-    /** Phase 3: collects who has prepared. */
+    /** Phase 3: collects the COMMITs of replicas that have prepared. */
     void onCommit(Verified<Commit> received) {
         Commit commit = received.message();
         if (fits(received, commit.view(), commit.sequenceNumber())) {
@@ -253,7 +253,7 @@ final class NormalCase {
         ReplicaId voter = vote.message().replica();
         Verified<T> first = votes.voteOf(voter);
         if (first == null && slot.contradicts(digest)) {
-            // Not recorded, so that a right vote of this replica may still count (it is this one that is wrong).
+            // This vote is wrong. It is not recorded, so a correct vote from the same sender can still count.
             state.effects.reject(RejectionReason.WRONG_DIGEST, vote);
             return;
         }
@@ -269,7 +269,10 @@ final class NormalCase {
         }
     }
 
-    /** A replica has signed two messages that contradict each other. If it is this one, its store does not know the first. */
+    /**
+     * A replica has signed two messages that contradict each other. If this replica signed them, its store lacks the
+     * first.
+     */
     private void onContradiction(Signed<? extends ReplicaMessage> first, Verified<? extends ReplicaMessage> second) {
         ReplicaId sender = second.message().replica();
         state.effects.reject(RejectionReason.CONFLICTING, second);
@@ -280,8 +283,8 @@ final class NormalCase {
     }
 
     /**
-     * Shows a replica what it has signed before: if it runs on an old copy of its store, it stops because of that. A faulty one
-     * may contradict itself for ever, so that has to fit into what it is given in an interval.
+     * Sends a replica its own earlier message, so that it halts if it runs on an old copy of its store. A faulty one
+     * may contradict itself for ever, so this counts against its budget for the interval.
      */
     private void show(Verified<? extends ReplicaMessage> first) {
         ReplicaId signer = first.message().replica();

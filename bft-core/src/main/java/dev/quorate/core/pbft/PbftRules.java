@@ -27,7 +27,7 @@ import java.util.Optional;
 
 /**
  * What PBFT demands of one message by itself: only a view's primary proposes, only its backups prepare, certificates
- * prove what they are to prove, and a NEW-VIEW begins with what its VIEW-CHANGEs say. Signatures are not its business.
+ * prove what they are to prove, and a NEW-VIEW begins with what its VIEW-CHANGEs say. Signatures are checked elsewhere.
  */
 public final class PbftRules implements MessageRules {
     private final int n;
@@ -35,7 +35,7 @@ public final class PbftRules implements MessageRules {
     private final long window;
     private final long checkpointInterval;
     private final NewViewOutcome.Rule outcomes;
-    /** What stands for the state with which the epoch begins. */
+    /** The certificate for the state with which the epoch begins. */
     private final StableCertificate begin;
 
     public PbftRules(ClusterConfig config) {

@@ -83,7 +83,7 @@ final class PbftState implements Backlog.Log {
         return log.find(at).flatMap(slot -> slot.batch(digest));
     }
 
-    /** The others say that {@code digest} is committed at a position. */
+    /** Peers report that {@code digest} is committed at a position. */
     void decide(SequenceNumber at, Digest digest) {
         if (at.isAfter(window.low()) && log.accepts(at)) {
             decide(log.slot(at), digest);

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Brings a replica back to where it was, from its records: the view, what prepared in any view, and what was accepted in
- * the current one. That is all that binds it. What others said beyond that, they say again.
+ * Brings a replica back to where it was, from its records: the view, what prepared in any view, and what was accepted
+ * in the current one. Nothing else binds it. Its peers resend their other messages.
  *
  * <p>A record is the frame of a message: a PRE-PREPARE that this replica voted for or proposed, with its batch; the
  * PREPAREs with which it prepared; its own VIEW-CHANGE; the NEW-VIEW of a view that it entered.
@@ -28,7 +28,7 @@ final class Recovery {
         private Verified<PrePrepare> proposal;
         private final Map<ReplicaId, Verified<Prepare>> prepares = new TreeMap<>();
 
-        /** A crash may have left some of the PREPAREs: then the COMMIT was not said. */
+        /** A crash may have left only some of the PREPAREs. In that case the COMMIT was not sent. */
         private boolean isPrepared(int needed) {
             return proposal != null && prepares.size() >= needed;
         }
@@ -86,8 +86,8 @@ final class Recovery {
     }
 
     /**
-     * Keeps what was voted for; and what prepared goes into {@code P}: views come in their order, so that of the highest
-     * one stays.
+     * Restores the batch voted for, and adds its prepared certificate to {@code P}. Views are replayed in order, so the
+     * highest view's certificate wins.
      */
     private void restore(SequenceNumber at, Accepted what) {
         if (what.proposal == null || !state.log.accepts(at)) {
@@ -106,8 +106,8 @@ final class Recovery {
     }
 
     /**
-     * Goes on in the view in which this replica took part. PREPAREs that do not make a certificate are left out: others will
-     * say them again, and whatever prepares then goes to the store before the COMMIT leaves.
+     * Resumes in the view in which this replica took part. PREPAREs that do not make a certificate are left out: peers
+     * will resend them, and whatever prepares then goes to the store before the COMMIT leaves.
      */
     private void resume(View view) {
         accepted.getOrDefault(view, new TreeMap<>()).forEach((at, what) -> {

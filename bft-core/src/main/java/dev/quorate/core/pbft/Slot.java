@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a replica holds for one sequence number. Votes may come before what they are for.
+ * What a replica holds for one sequence number. Votes may come before their proposal.
  *
  * <p>Bound: one proposal, {@code n} votes of each kind, and the batches of the proposal, of the certificate, of the
  * decision, and of what this replica voted for here: one for each view since the last stable checkpoint at most.
@@ -44,11 +44,11 @@ final class Slot {
     boolean prepared;
     /** Whether the proposal and its batch are in the store. */
     boolean stored;
-    /** Whether the PREPAREs are, with which it prepared in this view. */
+    /** Whether this view's prepared certificate is in the store. */
     boolean storedPrepared;
 
     // --- whatever the view
-    /** What shows that something prepared here, of the highest view in which it did; null if nothing did. */
+    /** The prepared certificate of the highest view; null if nothing has prepared here. */
     PreparedCertificate certificate;
 
     /** What is committed here; null before. */
@@ -57,8 +57,8 @@ final class Slot {
     private final Map<Digest, Batch> batches = new TreeMap<>();
     private long bytes;
     /**
-     * What this replica voted for. Somebody else may have prepared with its vote, and demand it in a later view; if that one
-     * is faulty, only those who voted have the batch.
+     * The batches that this replica voted for. A peer may have prepared one with this vote, and demand it in a later
+     * view. If that peer is faulty, only the voters have the batch.
      */
     private final Set<Digest> votedFor = new TreeSet<>();
 
@@ -69,7 +69,7 @@ final class Slot {
         this.commits = factory.create();
     }
 
-    /** A new view: nobody has said anything in it. */
+    /** Resets the proposal and the votes for a new view. */
     void startOver() {
         prepares = factory.create();
         commits = factory.create();
@@ -92,7 +92,7 @@ final class Slot {
         }
     }
 
-    /** Whether another batch than that of {@code digest} was accepted in this view. */
+    /** Whether a batch other than {@code digest} was accepted in this view. */
     boolean contradicts(Digest digest) {
         return proposal != null && !proposal.message().digest().equals(digest);
     }
@@ -107,7 +107,7 @@ final class Slot {
         votedFor.add(digest);
     }
 
-    /** Keeps a batch if it is one that this position is about, and new here, or the first with its clients' own word. */
+    /** Keeps a batch that this position needs, if it is new or the first copy whose requests are authenticated. */
     boolean offer(Batch batch) {
         Batch held = batches.get(batch.digest());
         boolean isNews = held == null || (batch.authentic() && !held.authentic());

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a replica sends to those who say in a STATUS that they are behind; {@link Retransmission} has the rest.
+ * What a replica sends to peers whose STATUS shows that they are behind; {@link Retransmission} has the rest.
  *
  * <p>Budget: to each peer one answer in each status interval, of at most {@value #OPEN_POSITIONS} positions that are
- * not committed and as many that are, whatever it asks, and of so many bytes as {@link
- * dev.quorate.core.smr.execution.Backlog} may give it.
+ * not committed and as many that are, whatever it asks, and of no more bytes than
+ * {@link dev.quorate.core.smr.execution.Backlog} may give it.
  */
 final class StatusHandler implements Retransmission.Progress {
     private static final int OPEN_POSITIONS = 64;
@@ -83,9 +83,9 @@ final class StatusHandler implements Retransmission.Progress {
     }
 
     /**
-     * Proposals and own votes of positions that have been under way for an interval, in the view that both are in. Batches that
-     * are committed the peer asks for itself. But perhaps only this replica has seen that they are, and {@code f+1} have to
-     * say so: then the peer needs these votes to commit, and the proposal of its next position.
+     * Proposals and own votes of positions that have been under way for an interval, in the view that both are in. The
+     * peer fetches committed batches itself, but {@code f+1} replicas must confirm them, and perhaps only this one saw
+     * the commit. Then the peer needs these votes to commit, and the proposal of its next position.
      */
     private void resendOpen(ReplicaId peer, Status status) {
         if (!status.view().equals(state.view()) || !state.synchronizer.isActive()) {
@@ -115,7 +115,7 @@ final class StatusHandler implements Retransmission.Progress {
         }
     }
 
-    /** The primary, and {@code f+1} others, of which one is correct: it matters if the primary left this peer out. */
+    /** The primary and {@code f+1} others send batches, so a correct one does even if the primary skips this peer. */
     private boolean sendsBatchesTo(ReplicaId peer) {
         int distance = Math.floorMod(state.self.value() - peer.value(), state.quorums.n());
         return state.isPrimary() || distance <= state.quorums.weak();

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * View changes (Castro and Liskov 1999, section 4.4). When to leave a view is the synchroniser's business; this is what
- * a replica says when it leaves, and how the next view begins.
+ * View changes (Castro and Liskov 1999, section 4.4). The synchroniser decides when to leave a view. This class covers
+ * what a replica sends when it leaves, and how the next view begins.
  *
  * <p>Bound: one VIEW-CHANGE of each replica, that of the highest view.
  */
@@ -49,7 +49,7 @@ final class ViewChangeHandler {
         this.outcomes = outcomes;
     }
 
-    /** The replica has left its view: tells everybody what prepared at it. */
+    /** The replica has left its view: broadcasts what it has prepared. */
     void leftFor(View view) {
         Verified<ViewChange> own =
                 state.sealer.seal(new ViewChange(state.self, view, state.checkpoints.certificate(), prepared()));
@@ -92,7 +92,7 @@ final class ViewChangeHandler {
         }
     }
 
-    /** The primary of the view that this replica waits for begins it with the VIEW-CHANGEs of a quorum. */
+    /** If this replica is the primary of the pending view, begins the view with a quorum's VIEW-CHANGEs. */
     private void beginIfPossible() {
         View view = state.view();
         if (state.synchronizer.isActive() || !state.isPrimary() || !state.mayVote()) {
@@ -100,7 +100,7 @@ final class ViewChangeHandler {
         }
         List<Signed<ViewChange>> quorum = viewChanges.values().stream()
                 .filter(v -> v.message().view().equals(view))
-                // Its own first, since that has to be among them.
+                // Its own VIEW-CHANGE first, since it must be included.
                 .sorted(Comparator.comparing(v -> !v.message().replica().equals(state.self)))
                 .limit(state.quorums.certificate())
                 .sorted(Comparator.comparing(v -> v.message().replica()))
@@ -136,7 +136,7 @@ final class ViewChangeHandler {
         for (Signed<ViewChange> viewChange : message.viewChanges()) {
             state.synchronizer.onPeerView(viewChange.message().replica(), message.view());
         }
-        // With this, enough of them may have been seen to leave for a still higher view: from that nobody goes back.
+        // These VIEW-CHANGEs may have moved this replica to a still higher view, and it never goes back.
         if (isOver(received)) {
             return;
         }
@@ -154,7 +154,7 @@ final class ViewChangeHandler {
         proposeAgain(message, normalCase::onNewViewProposal);
     }
 
-    /** Whether this replica has left the view that is begun, or has entered it already. */
+    /** Whether this replica has left the NEW-VIEW's view, or has entered it already. */
     private boolean isOver(Verified<NewView> received) {
         int order = received.message().view().compareTo(state.view());
         boolean over = order < 0 || (order == 0 && state.synchronizer.isActive());
@@ -177,19 +177,19 @@ final class ViewChangeHandler {
         }
     }
 
-    /** After a restart: what this replica left a view with, and what began the one that it is in; null if nothing did. */
+    /** After a restart: restores this replica's VIEW-CHANGE and the current view's NEW-VIEW. Either may be null. */
     void resume(Verified<ViewChange> own, Verified<NewView> began) {
         if (own != null) {
             viewChanges.put(state.self, own);
         }
         newView = began;
         if (began != null) {
-            // Whatever it has not voted for yet, it votes for later: nothing goes to the store now.
+            // Missing votes are cast later: nothing is stored now.
             proposeAgain(began.message(), normalCase::recall);
         }
     }
 
-    /** Keeps anew what a restart needs to know about the view. */
+    /** Stores again what a restart needs to know about the view. */
     void persistAgain() {
         Verified<? extends Message> current = state.synchronizer.isActive() ? newView : viewChanges.get(state.self);
         if (current != null) {
@@ -204,7 +204,7 @@ final class ViewChangeHandler {
         return was;
     }
 
-    /** What {@code peer} needs that is in {@code itsView}: the NEW-VIEW of this one, or what this replica left with. */
+    /** The message that {@code peer} needs in {@code itsView}: the current NEW-VIEW, or this replica's VIEW-CHANGE. */
     Optional<Verified<? extends Message>> helpFor(ReplicaId peer, View itsView, boolean itWaits) {
         int order = itsView.compareTo(state.view());
         if (state.synchronizer.isActive()) {
