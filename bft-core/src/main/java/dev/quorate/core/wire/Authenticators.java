@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a client puts beside its requests for the backups of PBFT: a row of tags, one for each replica, made with the key that it
- * shares with that one (the <em>authenticators</em> of Castro and Liskov 1999, section 5.1). A backup that finds its own tag
- * right need not verify the signature: see {@link ClientKeys}.
+ * What a client puts beside its requests for the backups of PBFT: a row of tags, one for each replica, made with the
+ * key that it shares with that replica (the <em>authenticators</em> of Castro and Liskov 1999, section 5.1). A backup
+ * whose tag is valid need not verify the signature: see {@link ClientKeys}.
  *
- * <p>In MinBFT a single correct backup may decide, and has to convince the others later. So there every backup goes by the
- * signature, and there are no tags.
+ * <p>In MinBFT a single correct backup may decide, and has to convince the others later. So there every backup relies
+ * on the signature, and there are no tags.
  */
 public final class Authenticators {
     /** Larger clusters do without: more tags would not fit into the room that a request has beside its operation. */
@@ -36,13 +36,13 @@ public final class Authenticators {
         this.keys = keys;
     }
 
-    /** Those of the client whose key {@code identity} is. */
+    /** The authenticators of the client with the key {@code identity}. */
     public static Authenticators of(ClusterConfig config, Identity identity) {
         return of(config, config.replicas().stream().map(ReplicaInfo::key).toList(), identity);
     }
 
     /**
-     * The same for the owners of other keys, in the places of the replicas.
+     * The same, with other public keys in place of the replicas' keys.
      *
      * @param replicas as many as the cluster has
      */

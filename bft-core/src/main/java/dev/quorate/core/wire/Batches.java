@@ -41,14 +41,14 @@ public final class Batches {
                         new ProposedValues(timeMillis, seed(requests, timeMillis, secret), prediction));
     }
 
-    /** A batch with what a replica, and not a client, has to order. */
+    /** A batch that holds a replica's message instead of client requests. */
     public static Batch of(Verified<? extends ReplicaMessage> ofReplica) {
         return encode(Optional.of(ofReplica), List.of(), ProposedValues.NONE);
     }
 
     /**
-     * The same batch with all that is in it where {@code place} has it, which is a copy of its encoding: so the batch, and
-     * the frames of the requests from which it was made, need not be held besides.
+     * The same batch, backed by {@code place}, which is a copy of its encoding. The original batch and its request
+     * frames can then be freed.
      */
     static Batch within(Batch batch, Bytes place) {
         List<Request> requests = new ArrayList<>();

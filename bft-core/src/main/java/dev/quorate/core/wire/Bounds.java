@@ -4,12 +4,12 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 
 /**
- * How many things one message may speak of. The elements of a certificate may be a few bytes each, and become objects of
- * many times that size, so their number is bounded by what a correct replica has to say, not only by the frame.
+ * How many elements one message may contain. The elements of a certificate may be a few bytes each, and become objects
+ * of many times that size, so their number is bounded by what a correct replica needs to send, not only by the frame.
  *
- * @param replicas elements of which each replica has one
- * @param positions elements of which each sequence number of a window has one
- * @param committed what one COMMITTED may speak of
+ * @param replicas the limit for elements that occur once per replica
+ * @param positions the limit for elements that occur once per position in a window
+ * @param committed the limit for digests in one COMMITTED
  */
 record Bounds(int replicas, int positions, int committed) {
     static Bounds of(ClusterConfig config) {

@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Messages that quote others, to payloads and back. What is quoted is written without repetition: all votes that prepare
- * a batch sign the same payload. Each part is looked over before it is parsed.
+ * Messages that quote others, to payloads and back. What is quoted is written without repetition: all votes that
+ * prepare a batch sign the same payload. Each part is checked before it is parsed.
  */
 final class CertificateCodec {
     private CertificateCodec() {}

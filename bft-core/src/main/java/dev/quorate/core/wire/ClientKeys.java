@@ -17,12 +17,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * The keys that a replica shares with the clients, by which it believes the requests in a proposal: see {@link Authenticators}.
- * Each is derived when it is first needed. Thread-safe.
+ * The keys that a replica shares with the clients, to authenticate the requests in a proposal: see
+ * {@link Authenticators}. Each is derived when it is first needed. Thread-safe.
  *
- * <p>A faulty client may give right tags to some replicas, wrong ones to others, and no signature to any. So what convinces
- * this replica need not convince another, and a replica goes by its tag only where it votes. What it hands on it believes by
- * its signature.
+ * <p>A faulty client may give right tags to some replicas, wrong ones to others, and no signature to any. So what
+ * convinces this replica need not convince another, and a replica relies on its tag only to vote. It verifies the
+ * signature of any request that it forwards.
  */
 public final class ClientKeys implements Predicate<Envelope> {
     /** Derives the key that is shared with the owner of a public key. */
@@ -41,7 +41,7 @@ public final class ClientKeys implements Predicate<Envelope> {
         this.agreement = agreement;
     }
 
-    /** Those of the replica {@code self}, whose key {@code identity} is. */
+    /** The shared keys of replica {@code self}, whose own key is {@code identity}. */
     public static ClientKeys of(ClusterConfig config, ReplicaId self, Identity identity) {
         SignatureScheme scheme = SignatureScheme.named(config.signatureScheme());
         Map<ClientId, PublicKey> clients = new HashMap<>();

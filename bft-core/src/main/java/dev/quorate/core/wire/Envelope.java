@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A message as it goes over the wire: the exact bytes that its sender signed, who that is, and the signature.
+ * A message as it goes over the wire: the exact bytes that its sender signed, the sender, and the signature.
  *
  * @param sender a replica's or a client's id, as the type says
  * @param membershipEpoch the epoch of the configuration that the sender knew
@@ -32,7 +32,7 @@ public record Envelope(
     /** Type, sender and epoch, which follow the cluster's id in what is signed. */
     static final int NUMBERS = 2 * Integer.BYTES + Long.BYTES;
 
-    /** With what everything begins that is signed in a cluster. */
+    /** The prefix of everything that is signed in a cluster. */
     static Bytes prefix(Bytes clusterId) {
         return Bytes.wrap(ByteBuffer.allocate(DOMAIN.length + clusterId.length())
                 .put(DOMAIN)
@@ -58,7 +58,7 @@ public record Envelope(
         return new Envelope(clusterId, type, sender, membershipEpoch, payload, signature, content);
     }
 
-    /** The UI that {@code sender} gave the message in a frame, as it stands there; empty if this is no such frame. */
+    /** The UI that {@code sender} gave the message in a frame, unverified; empty if this is no such frame. */
     public static Optional<UniqueIdentifier> uiOf(Bytes frame, ReplicaId sender) {
         try {
             Envelope envelope = MessageCodec.decodeEnvelope(frame);
@@ -69,7 +69,7 @@ public record Envelope(
         }
     }
 
-    /** What a frame says of itself, and nobody has verified; empty if it is no envelope. */
+    /** A frame's envelope, unverified; empty if the frame is not an envelope. */
     public static Optional<Envelope> unverified(Bytes frame) {
         try {
             return Optional.of(MessageCodec.decodeEnvelope(frame));

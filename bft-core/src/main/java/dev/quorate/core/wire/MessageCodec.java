@@ -104,7 +104,7 @@ final class MessageCodec {
     /**
      * Decodes what {@code envelope} carries; a batch beside it is decoded by {@link #openBatch}.
      *
-     * @param bounds how many positions and replicas a message may speak of
+     * @param bounds how many positions and replicas a message may mention
      */
     static Message decodePayload(Envelope envelope, Bounds bounds) throws RejectedException {
         int elements = envelope.type() == MessageType.COMMITTED ? bounds.committed() : bounds.all();
@@ -396,7 +396,7 @@ final class MessageCodec {
         return Bytes.wrap(bytes.toByteArray());
     }
 
-    /** The place in the frame in which it came, not a copy: however often a frame is looked into, it is held once. */
+    /** A slice of the frame, not a copy: a frame is held once, however often it is parsed. */
     static Bytes part(ByteString bytes) {
         Place place = new Place();
         try {

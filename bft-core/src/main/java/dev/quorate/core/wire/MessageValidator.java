@@ -64,11 +64,11 @@ public final class MessageValidator {
     private final MessageSizes sizes;
     private final int maxMessageBytes;
     private final long epoch;
-    /** What stands for the state with which the epoch begins: nobody signed it. */
+    /** The certificate for the state with which the epoch begins: nobody signed it. */
     private final StableCertificate begin;
     /** The length of the tags that a client may put beside a request. */
     private final int tagBytes;
-    /** Whether what a quorum voted for is believed without its clients' signatures: see {@link Authenticators}. */
+    /** Whether what a quorum voted for is accepted without its clients' signatures: see {@link Authenticators}. */
     private final boolean quorumsVouch;
 
     /** Validates what replicas get in a cluster without USIGs: from each other, and from clients. */
@@ -77,9 +77,9 @@ public final class MessageValidator {
     }
 
     /**
-     * The same for a replica that has something else than signatures by which it believes the requests in a proposal.
+     * The same for a replica that does not need signatures to authenticate the requests in a proposal.
      *
-     * @param vouched whether such a request is its client's: {@link ClientKeys}
+     * @param vouched whether such a request comes from its client: {@link ClientKeys}
      */
     public MessageValidator(ClusterConfig config, MessageRules rules, Predicate<Envelope> vouched) {
         this(config, rules, config.clients(), UiVerifier.NONE, vouched);
@@ -117,7 +117,7 @@ public final class MessageValidator {
         this.quorumsVouch = config.protocol() == Protocol.PBFT;
     }
 
-    /** How many signatures it has verified: what it has seen before, it believes. */
+    /** How many signatures it has verified, not counting those found in its cache. */
     public long signaturesVerified() {
         return signatures.count();
     }
@@ -153,7 +153,7 @@ public final class MessageValidator {
             requireSender(envelope, client.id().value());
         } else if (from instanceof Peer.OfReplica replica && !type.isTransferable()) {
             if (type.sender() != Sender.REPLICA) {
-                // Without a signature, only the client's own channel shows that a client said it.
+                // Without a signature, only the client's own channel shows that a client sent it.
                 throw new RejectedException(RejectionReason.NOT_PERMITTED, type + " passed on by a replica");
             }
             requireSender(envelope, replica.id().value());
@@ -172,7 +172,7 @@ public final class MessageValidator {
         signatures.requireProof(envelope);
         if (message instanceof Handover handover) {
             requireSignatures(handover.certificate(), envelope.membershipEpoch());
-            // Only now: a quorum vouches for nothing that cannot be read.
+            // Checked after the signatures: a quorum never vouches for an unreadable configuration.
             if (envelope.membershipEpoch() != epoch
                     && Renewal.decode(handover.configuration()).isEmpty()) {
                 throw new RejectedException(RejectionReason.WRONG_EPOCH, "a change of a configuration that is unknown");
@@ -202,8 +202,8 @@ public final class MessageValidator {
     }
 
     /**
-     * How a later epoch ended that had the same replicas with the same keys: whoever was away needs no other HANDOVER than the
-     * newest of these. What administrators have changed can only be told to one who knows the epoch before it.
+     * Whether this is the HANDOVER of a later epoch with the same replicas and keys. A member that was away needs only
+     * the newest of these. A change by administrators can be verified only from the epoch before it.
      */
     private boolean isNewsOfThisConfiguration(Envelope envelope) {
         return envelope.type() == MessageType.HANDOVER
@@ -211,7 +211,7 @@ public final class MessageValidator {
                 && Epoch.isBefore(epoch, envelope.membershipEpoch());
     }
 
-    /** Everything that can be checked without a signature, but for what stands beside the payload. */
+    /** Everything that can be checked without a signature, except the body beside the payload. */
     private Message decode(Envelope envelope) throws RejectedException {
         signatures.requireKnownSender(envelope);
         requireSize(envelope);
@@ -225,7 +225,7 @@ public final class MessageValidator {
         return message;
     }
 
-    /** Batches are looked at by themselves. A client's tags are a whole row, and only beside a signature of its own. */
+    /** Batches are checked separately. A request has all tags or none, and none if its signature is shared. */
     private void requireFittingBody(Envelope envelope) throws RejectedException {
         int length = envelope.body().length();
         boolean fits =
@@ -241,7 +241,7 @@ public final class MessageValidator {
         }
     }
 
-    /** A message is worth as much as what it quotes. */
+    /** A message is valid only if everything that it quotes is valid. */
     private void requireQuotedSignatures(Message message) throws RejectedException {
         if (message instanceof ViewChange viewChange) {
             requireQuotedSignatures(viewChange);
@@ -273,7 +273,7 @@ public final class MessageValidator {
         }
     }
 
-    /** Else a replica that was taken over would rejoin with a key of its own, and give one counter to two messages. */
+    /** Otherwise a compromised replica could rejoin with a key of its own, and give one counter to two messages. */
     private void requireTrustedCounter(Rejoin rejoin) throws RejectedException {
         if (!rejoin.usig().isEmpty() && !usigs.mayRejoinWith(rejoin.replica(), UsigIdentity.decode(rejoin.usig()))) {
             throw new RejectedException(
@@ -376,10 +376,11 @@ public final class MessageValidator {
     }
 
     /**
-     * Larger ones than a correct primary's would fit into no answer to a replica that lacks them, and perhaps no record.
+     * A batch larger than a correct primary's would not fit into an answer to a replica that lacks it, and perhaps not
+     * into a record.
      *
-     * @param judged whether it was asked for by its digest, which a correct replica has voted for: then its clients' signatures
-     *     need not be verified again, which took a replica that was behind most of its time
+     * @param judged whether it was asked for by its digest, which a correct replica has voted for: then its clients'
+     *     signatures need not be verified again, which would take most of a lagging replica's time
      */
     private Batch batch(Digest digest, Bytes body, boolean judged) throws RejectedException {
         if (body.length() > sizes.batch()) {

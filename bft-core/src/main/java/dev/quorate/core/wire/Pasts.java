@@ -9,14 +9,14 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 
-/** What replicas said with their USIGs in earlier epochs: see {@link MinPast}. */
+/** Messages that replicas certified with their USIGs in earlier epochs: see {@link MinPast}. */
 public final class Pasts {
     private Pasts() {}
 
     /**
-     * The same message as one of the past.
+     * Wraps a message in a PAST.
      *
-     * @param said in an epoch that has ended
+     * @param said a message from an epoch that has ended
      * @param by its sender's id in the epoch {@code now}
      */
     public static Verified<MinPast> of(Verified<? extends ReplicaMessage> said, ReplicaId by, long now) {
@@ -31,7 +31,7 @@ public final class Pasts {
         }
     }
 
-    /** The frame of a message that carries a UI as one of the past. */
+    /** The frame of a PAST that wraps a message with a UI. */
     public static Bytes of(Envelope said, ReplicaId by, long now) {
         MinPast past = new MinPast(by, Bytes.wrap(said.signedBytes()));
         return MessageCodec.encode(new Envelope(
@@ -44,7 +44,9 @@ public final class Pasts {
                 Bytes.EMPTY));
     }
 
-    /** Requires that a USIG's word is of an earlier epoch than {@code now}: whatever it was, it means nothing in this one. */
+    /**
+     * Requires that the certified message is from an epoch before {@code now}, so that it has no effect in this one.
+     */
     static void require(MinPast past, Bytes clusterId, long now) throws RejectedException {
         ByteBuffer in = past.said().unsafeBuffer();
         int numbers = Envelope.DOMAIN.length + clusterId.length();

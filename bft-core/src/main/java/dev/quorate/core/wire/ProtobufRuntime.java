@@ -6,7 +6,7 @@ import com.google.protobuf.MessageLite;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.wire.proto.Wire;
 
-/** The protobuf library that is there when an application runs: not always the one that this one was built with. */
+/** The protobuf library present at run time, which may differ from the one that Quorate was built with. */
 public final class ProtobufRuntime {
     private ProtobufRuntime() {}
 

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts what one replica or one client says into envelopes, and signs where the type of message asks for it. */
+/** Puts what one replica or one client sends into envelopes, and signs where the type of message asks for it. */
 public final class Sealer {
     private final Bytes clusterId;
     private final long membershipEpoch;
@@ -45,7 +45,7 @@ public final class Sealer {
         this(clusterId, membershipEpoch, self, signer, usig, UiDrafts.NONE);
     }
 
-    /** The same for a replica with a USIG that goes on after a restart. */
+    /** The same for a replica with a USIG that survives a restart. */
     public Sealer(
             Bytes clusterId, long membershipEpoch, int self, Signer signer, Optional<Usig> usig, UiDrafts drafts) {
         this(clusterId, membershipEpoch, self, signer, usig, drafts, Authenticators.NONE);
@@ -68,7 +68,7 @@ public final class Sealer {
         this.signer = signer;
     }
 
-    /** For a client, which shows each replica by itself, too, that its requests are its own. */
+    /** For a client, which also authenticates its requests to each replica individually. */
     public static Sealer ofClient(ClusterConfig config, ClientId self, Signer signer, Authenticators authenticators) {
         return new Sealer(
                 config.clusterId(),
@@ -80,7 +80,9 @@ public final class Sealer {
                 authenticators);
     }
 
-    /** Whether what gets a UI is noted before, and so may outlive records of the replica that are not durable yet. */
+    /**
+     * Whether messages are saved as drafts before they get a UI, and so may outlive records that are not durable yet.
+     */
     public boolean keepsDrafts() {
         return drafts.outliveCrashes();
     }
@@ -139,7 +141,7 @@ public final class Sealer {
         }
     }
 
-    /** The message without a proof, and without what stands beside it. */
+    /** The message's envelope, without proof or body. */
     private Envelope alone(Message message) {
         if (senderOf(message) != self) {
             throw new IllegalArgumentException("not for " + self + " to say: " + message);
@@ -154,7 +156,7 @@ public final class Sealer {
                 Bytes.EMPTY);
     }
 
-    /** The same message with its batch where {@code place} has it. */
+    /** The same message, with its batch backed by {@code place}. */
     @SuppressWarnings("unchecked") // Of the same type as it was.
     private static <M extends Message> M within(M message, Bytes place) {
         if (message instanceof PrePrepare prePrepare && prePrepare.batch().isPresent()) {
@@ -167,15 +169,15 @@ public final class Sealer {
     }
 
     /**
-     * Puts what somebody else said, and a verified message quoted, into an envelope of its own again: to pass it on.
-     * Not for messages with something beside them.
+     * Rebuilds the envelope of a message quoted in a verified one, so that it can be forwarded. Not for messages with a
+     * body.
      */
     public <M extends ReplicaMessage> Verified<M> quote(Signed<M> quoted) {
         Envelope envelope = Envelope.quoting(clusterId, membershipEpoch, quoted);
         return new Verified<>(quoted.message(), envelope, MessageCodec.encode(envelope));
     }
 
-    /** A header that was quoted without its batch, and the batch: the frame in which its sender might have sent both. */
+    /** Joins a quoted header and its batch into the frame in which the sender could have sent both. */
     public Verified<PrePrepare> quote(Signed<PrePrepare> header, Batch batch) {
         PrePrepare whole = header.message().with(batch);
         Envelope envelope = Envelope.quoting(clusterId, membershipEpoch, header).beside(batch.encoded());

@@ -10,9 +10,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One signature for all requests that a client sends at a time. It signs the root of a hash tree (Merkle 1987), whose leaves are
- * the requests. Each request carries the signature, its place, and the digests beside its path to the root, from below. So any of
- * them can be verified without the others, and whoever verifies several of them needs the signature only once.
+ * One signature for all requests that a client sends at a time. It signs the root of a hash tree (Merkle 1987), whose
+ * leaves are the requests. Each request carries the signature, its index, and the sibling digests on its path to the
+ * root, bottom up. So any of them can be verified without the others, and a replica that verifies several checks the
+ * signature only once.
  */
 final class SharedSignature {
     /** The tree has at most this many levels below the root. */
@@ -74,7 +75,7 @@ final class SharedSignature {
     }
 
     /**
-     * What the signature with which {@code proof} begins has to cover for {@code content} to be its client's.
+     * The bytes that the signature at the start of {@code proof} must cover to authenticate {@code content}.
      *
      * @param proof {@linkplain #isShaped as it has to be}
      */

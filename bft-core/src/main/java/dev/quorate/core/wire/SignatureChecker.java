@@ -39,7 +39,7 @@ final class SignatureChecker {
     private final int signatureLength;
     private final List<SignatureVerifier> replicaKeys = new ArrayList<>();
     private final Map<ClientId, SignatureVerifier> clientKeys = new HashMap<>();
-    /** What verified, each digest at the place that it names itself; a newer one takes the place of an older. */
+    /** The digests of verified messages, each in the slot given by its hash; a newer one replaces an older. */
     private final AtomicReferenceArray<Digest> verified;
 
     private final LongAdder count = new LongAdder();
@@ -47,13 +47,13 @@ final class SignatureChecker {
     /**
      * Knows the replicas, and these clients.
      *
-     * @param vouched what shows this replica, and it alone, that a request is its client's
+     * @param vouched authenticates a request to this replica alone
      */
     SignatureChecker(ClusterConfig config, List<ClientInfo> clients, UiVerifier usigs, Predicate<Envelope> vouched) {
         this.vouched = vouched;
         this.config = config;
         this.usigs = usigs;
-        // Who knows no clients is one, and gets nothing that is signed.
+        // A checker with no client keys belongs to a client, which rarely receives a signed message.
         this.verified = new AtomicReferenceArray<>(clients.isEmpty() ? 1 : REMEMBERED);
         SignatureScheme scheme = SignatureScheme.named(config.signatureScheme());
         this.signatureLength = scheme.signatureLength();
@@ -95,7 +95,7 @@ final class SignatureChecker {
         }
     }
 
-    /** Whether a request is its client's, for all that this replica can tell. */
+    /** Whether a request comes from its client, as far as this replica can tell. */
     boolean isAuthentic(Envelope request) {
         if (vouched.test(request)) {
             return true;
@@ -111,7 +111,7 @@ final class SignatureChecker {
     private void requireUi(Envelope envelope) throws RejectedException {
         UniqueIdentifier ui = Ui.decode(envelope.signature());
         Digest content = Digest.sha256(envelope.signedBytes());
-        // The content of a PAST names the id that its sender had, and not the one that it has.
+        // The content of a PAST names its sender's former id, not the current one.
         byte[] sender =
                 ByteBuffer.allocate(Integer.BYTES).putInt(envelope.sender()).array();
         Digest seen =
@@ -134,9 +134,8 @@ final class SignatureChecker {
             content = SharedSignature.signedWith(envelope.sender(), content, envelope.signature(), signatureLength);
             signature = Arrays.copyOf(signature, signatureLength);
         }
-        // Before anything is looked up: content and signature are hashed one behind the other, and bytes that moved
-        // from
-        // the end of the content to the front of the signature would be taken for what has been verified.
+        // Checked before the cache lookup: content and signature are hashed back to back, and bytes that moved from the
+        // end of the content to the front of the signature would pass for a verified message.
         if (signature.length != signatureLength) {
             throw new RejectedException(
                     RejectionReason.BAD_SIGNATURE, envelope.type() + "'s signature is of another length");

@@ -16,7 +16,7 @@ public interface UiDrafts {
     UiDrafts NONE = new UiDrafts() {
         @Override
         public void note(Bytes draft) {
-            // As it says.
+            // Nothing to keep.
         }
 
         @Override
@@ -38,7 +38,7 @@ public interface UiDrafts {
         return true;
     }
 
-    /** The frame that {@code draft} is with its UI; empty if the UI is another message's, or this is no draft. */
+    /** The frame made of {@code draft} and its UI; empty if the UI is another message's, or this is not a draft. */
     static Optional<Bytes> complete(Bytes draft, IssuedUi issued) {
         try {
             Envelope unsigned = MessageCodec.decodeEnvelope(draft);

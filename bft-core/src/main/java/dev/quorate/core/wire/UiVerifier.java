@@ -15,8 +15,8 @@ public interface UiVerifier {
     boolean verify(ReplicaId replica, Digest message, UniqueIdentifier ui);
 
     /**
-     * Whether {@code replica}, which has lost its memory, may rejoin with that USIG. All who know the same configuration decide
-     * alike.
+     * Whether {@code replica}, which has lost its memory, may rejoin with that USIG. All replicas with the same
+     * configuration decide alike.
      */
     default boolean mayRejoinWith(ReplicaId replica, UsigIdentity usig) {
         return true;

@@ -5,7 +5,7 @@ import dev.quorate.core.message.Message;
 
 /** What a {@link MessageValidator} makes of a frame. */
 public sealed interface Validation {
-    /** It may be believed. */
+    /** The message is valid. */
     record Accepted(Verified<? extends Message> message) implements Validation {}
 
     /**

@@ -8,9 +8,9 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UniqueIdentifier;
 
 /**
- * A message that may be believed as far as one message alone can be: well-formed, from a member, its signature and all nested
- * ones verified, its digests those of what they stand for. Only a {@link MessageValidator} makes one of received bytes, and
- * only a {@link Sealer} makes one of what this replica or client itself says. Immutable.
+ * A message that has passed every check possible on a single message: well-formed, from a member, its signature and all
+ * nested ones verified, its digests matching their content. Only a {@link MessageValidator} makes one from received
+ * bytes, and only a {@link Sealer} makes one from what this replica or client itself sends. Immutable.
  *
  * @param <M> the type of message
  */
@@ -37,7 +37,7 @@ public final class Verified<M extends Message> {
      *
      * @throws ClassCastException if the message is of another one
      */
-    @SuppressWarnings("unchecked") // It holds such a message, and its own type says nothing else.
+    @SuppressWarnings("unchecked") // The message's type is checked, and nothing else depends on M.
     public <T extends Message> Verified<T> as(Class<T> type) {
         if (!type.isInstance(message)) {
             throw new ClassCastException("no " + type.getSimpleName() + ": " + message.type());
@@ -50,8 +50,8 @@ public final class Verified<M extends Message> {
     }
 
     /**
-     * The message with its signature, for others to quote. Of a proposal only the header, which is what was signed: quotes
-     * are kept for longer than batches.
+     * The message with its signature, for others to quote. For a proposal, only the header, which is what was signed:
+     * quotes are kept for longer than batches.
      */
     @SuppressWarnings("unchecked") // A header is of the same type.
     public Signed<M> signed() {

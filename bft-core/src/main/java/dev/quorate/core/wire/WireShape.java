@@ -5,13 +5,13 @@ import dev.quorate.crypto.Bytes;
 import java.util.List;
 
 /**
- * What the fields of one message of {@code quorate.proto} look like, to look over bytes before protobuf parses them. A
+ * What the fields of one message of {@code quorate.proto} look like, to check bytes before protobuf parses them. A
  * parser makes objects for whatever it finds, and a frame of a few megabytes can hold millions of empty or unknown
  * fields.
  *
  * <p>Only the one encoding that protobuf itself writes is let through: fields in their order, each at most once,
  * numbers in their shortest form, nothing that stands for a default. So one content has one encoding, and nobody can
- * change the bytes of what somebody else has signed without changing what they say.
+ * change the bytes of what somebody else has signed without changing their meaning.
  */
 final class WireShape {
     /** What a field holds. */
@@ -53,7 +53,7 @@ final class WireShape {
     /**
      * Checks that {@code content} has this shape.
      *
-     * @param maxRepeated how often a repeated field may stand there
+     * @param maxRepeated how often a repeated field may occur
      * @return how often one does
      */
     int check(Bytes content, int maxRepeated) throws RejectedException {
@@ -111,7 +111,7 @@ final class WireShape {
             }
         }
 
-        /** Reads a length, which has to be at least {@code min}; returns where what it counts ends. */
+        /** Reads a length, which has to be at least {@code min}; returns where the field ends. */
         private int end(int min) throws RejectedException {
             long counted = varint(Integer.MAX_VALUE, length);
             if (counted < min || counted > length - position) {
