@@ -8,11 +8,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The results of a session's last requests, by their digests: a replica that answers something else is faulty, and is named
- * even if its answer comes late.
+ * The results of a session's last requests, by their digests: a replica that answers something else is faulty, and is
+ * reported even if its answer comes late.
  */
 final class AcceptedResults {
-    /** A correct replica says this of a request that it has executed, too, once it does not keep the result any more. */
+    /** Errors that even a correct replica returns for an executed request once it has dropped the result. */
     private static final List<Digest> FORGOTTEN = List.of(
             Answer.whole(Result.error(Result.Outcome.SESSION_EVICTED)).digest(),
             Answer.whole(Result.error(Result.Outcome.NUMBER_TOO_OLD)).digest());
@@ -32,7 +32,7 @@ final class AcceptedResults {
         }
     }
 
-    /** A new session numbers its requests anew. */
+    /** A new session restarts the request numbers. */
     void clear() {
         results.clear();
     }

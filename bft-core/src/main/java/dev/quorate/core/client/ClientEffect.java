@@ -13,17 +13,17 @@ public sealed interface ClientEffect {
 
     record SendToAll(Verified<? extends ClientMessage> message) implements ClientEffect {}
 
-    /** Start a timer, or start it anew. */
+    /** Start or restart a timer. */
     record StartTimer(ClientTimer timer, Duration delay) implements ClientEffect {}
 
     record StopTimer(ClientTimer timer) implements ClientEffect {}
 
-    /** An invocation ended with what {@code f+1} replicas say. */
+    /** An invocation ended with the result that {@code f+1} replicas sent. */
     record Complete(long ticket, Result result) implements ClientEffect {}
 
     /** An invocation ended without a result. */
     record Fail(long ticket, InvocationException.Reason reason) implements ClientEffect {}
 
-    /** A replica answered something else than what enough others vouch for: it is faulty. */
+    /** A replica's answer differs from the one that enough others vouch for: it is faulty. */
     record Contradicted(ReplicaId replica) implements ClientEffect {}
 }

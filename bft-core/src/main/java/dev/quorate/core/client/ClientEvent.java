@@ -31,14 +31,14 @@ public sealed interface ClientEvent {
         }
     }
 
-    /** Somebody wants an operation answered that only reads; otherwise as {@link Invoke}. */
+    /** The caller wants a read-only operation answered; otherwise like {@link Invoke}. */
     record Read(long ticket, Bytes operation) implements ClientEvent {}
 
     record ReadReplyReceived(Verified<ReadReply> reply) implements ClientEvent {}
 
     record ReplyReceived(Verified<Reply> reply) implements ClientEvent {}
 
-    /** A channel to a replica stands. */
+    /** A channel to a replica is up. */
     record Connected(ReplicaId replica) implements ClientEvent {}
 
     /** The channel to a replica broke. */
@@ -47,10 +47,10 @@ public sealed interface ClientEvent {
     /**
      * The cluster goes on with another configuration.
      *
-     * @param sealer of this client there
+     * @param sealer this client's sealer for the new epoch
      */
     record EpochBegan(ClusterConfig config, Sealer sealer) implements ClientEvent {}
 
-    /** The timer ran out that {@link ClientEffect.StartTimer} started. */
+    /** A timer started by {@link ClientEffect.StartTimer} has expired. */
     record TimerFired(ClientTimer timer) implements ClientEvent {}
 }

@@ -3,7 +3,7 @@ package dev.quorate.core.client;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.quorum.QuorumSystem;
 
-/** The rules by which a client counts; tests put in others that are wrong, to see that somebody notices. */
+/** A client's rules for counting replies. Tests substitute wrong ones to check that the fault is detected. */
 public class ClientParts {
     /** {@code w}: how many replicas have to send the same result of a request. */
     protected int requestQuorum(QuorumSystem quorums, boolean fastReads) {

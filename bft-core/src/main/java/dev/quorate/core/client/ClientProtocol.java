@@ -31,12 +31,12 @@ import java.util.TreeSet;
 /**
  * One session of a client, as a deterministic state machine (Castro and Liskov 1999, section 4.1). Not thread-safe.
  *
- * <p>A request goes to the primary that the client believes in; when its timer fires it goes to all replicas. A result
- * counts when {@code f+1} replicas sent the same: one of them is correct. (With fast reads it takes a certificate quorum,
- * so that every later read meets one that has executed it.)
+ * <p>A request goes to the presumed primary; when its timer fires it goes to all replicas. A result counts when
+ * {@code f+1} replicas sent the same: one of them is correct. (With fast reads it takes a certificate quorum, so that
+ * every later read reaches a replica that has executed it.)
  *
- * <p>Before its first request it asks the replicas which session id it may use: see {@link RequestId}. Once its session was
- * evicted, it does so again, and goes on with a new one.
+ * <p>Before its first request it asks the replicas which session id it may use: see {@link RequestId}. If its session
+ * is evicted, it asks again, and goes on with a new one.
  *
  * <p>Now and then a request goes to all from the start: otherwise the backups could not tell how long a primary lets
  * requests wait.
@@ -46,7 +46,7 @@ public final class ClientProtocol {
     private static final int WAITING_FOR_EACH_OUTSTANDING = 64;
     /** The time between two retransmissions doubles up to this many times the first. */
     private static final int MAX_BACK_OFF = 8;
-    /** Instead of the invocation and the ticket of a request that the client makes for itself. */
+    /** Placeholder for the invocation and the ticket of a request that the client makes for itself. */
     private static final long NO_INVOCATION = 0;
 
     /** An invocation that has become a request. */
@@ -58,7 +58,7 @@ public final class ClientProtocol {
     // What follows from the configuration in force.
     private int n;
     private int weakQuorum;
-    /** {@code w}: how many replicas have to say the same. */
+    /** {@code w}: how many replicas have to send the same result. */
     private int replyQuorum;
 
     private Sealer sealer;
@@ -77,7 +77,7 @@ public final class ClientProtocol {
     private final NavigableMap<Long, ClientEvent.Invoke> waiting = new TreeMap<>();
     /** Invocations that are being read, and whose deadlines have not passed. */
     private final Set<Long> readInvocations = new TreeSet<>();
-    /** The numbers of the requests that invocations became and whose deadlines have not passed. */
+    /** The request number of each started invocation whose deadline has not passed. */
     private final NavigableMap<Long, Long> numberOf = new TreeMap<>();
 
     private final AcceptedResults accepted;
@@ -101,7 +101,7 @@ public final class ClientProtocol {
 
     private boolean samplingStarted;
 
-    /** A new session. No other one of this client may have the same id; a clock serves, whether it is right or not. */
+    /** A new session. No other one of this client may have the same id; a clock reading will do, even a wrong one. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer) {
         this(config, self, session, sealer, new ClientParts());
     }
@@ -129,7 +129,7 @@ public final class ClientProtocol {
         samplePeriod = config.limits().period(Limit.VIEW_TIMEOUT);
     }
 
-    /** The session goes on in the next epoch: what is under way goes out again, and counts anew who answers what. */
+    /** Continues the session in the next epoch: resends outstanding requests, and counts their replies from zero. */
     private void follow(ClientEvent.EpochBegan next, List<ClientEffect> effects) {
         List<PendingReads.Failed> unanswered = reads.endAll(effects);
         configure(next.config(), next.sealer());
@@ -214,7 +214,7 @@ public final class ClientProtocol {
         return true;
     }
 
-    /** As long as the session is not open, those wait, too, that would be under way. */
+    /** Until the session is open, the queue also holds the invocations that would otherwise be under way. */
     private long mayWait() {
         return (open ? 0 : maxOutstanding) + (long) maxOutstanding * WAITING_FOR_EACH_OUTSTANDING;
     }
@@ -359,7 +359,7 @@ public final class ClientProtocol {
         } else if (neverSent != null) {
             effects.add(new ClientEffect.Fail(neverSent.ticket(), InvocationException.Reason.TIMEOUT));
         } else if (number != null) {
-            // Whoever waits is told; the request itself is still sent, since the session's later ones wait for it.
+            // The caller is told; the request itself is still sent, since the session's later ones wait for it.
             long ticket = outstanding.get(number).ticket;
             effects.add(new ClientEffect.Fail(ticket, InvocationException.Reason.TIMEOUT));
         }
@@ -394,7 +394,7 @@ public final class ClientProtocol {
         }
     }
 
-    /** Enough replicas vouch for a result, but none has sent the whole: if the chosen one cannot, everybody has to. */
+    /** Enough replicas vouch for a result, but none has sent it in full. If the chosen one cannot, asks them all. */
     private void askForWhole(Outstanding request, List<ClientEffect> effects) {
         ReplicaId chosen = Reply.chosen(request.request.message().id(), n);
         boolean saidSomethingElse = request.replies.containsKey(chosen);
@@ -417,7 +417,7 @@ public final class ClientProtocol {
         }
     }
 
-    /** Remembers a result, and names those who have answered something else. */
+    /** Remembers a result, and reports the replicas that answered differently. */
     private void judge(long number, Digest result, Outstanding request, List<ClientEffect> effects) {
         if (number != RequestId.QUESTION) {
             accepted.add(number, result);
@@ -447,8 +447,7 @@ public final class ClientProtocol {
             open = false;
         }
         if (!open && outstanding.isEmpty()) {
-            // Never the same again: replicas that are behind might allow it, and answer with what its requests had
-            // before.
+            // Never reuse the id: lagging replicas might accept it, and answer with the old session's results.
             session += RequestId.SESSION_STEP;
             ask(effects);
         }

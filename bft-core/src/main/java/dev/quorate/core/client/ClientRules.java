@@ -11,7 +11,9 @@ import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.wire.MessageRules;
 import java.util.Optional;
 
-/** What replicas have to say to clients: answers. Anything else is refused before a signature in it is verified. */
+/**
+ * Replicas may send clients only answers and HANDOVERs. Anything else is refused before a signature in it is verified.
+ */
 public final class ClientRules implements MessageRules {
     private final int quorum;
     private final long checkpointInterval;

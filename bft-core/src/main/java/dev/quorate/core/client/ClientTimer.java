@@ -3,7 +3,7 @@ package dev.quorate.core.client;
 /**
  * A timer of a client, named by what it was started for.
  *
- * @param number whose it is, as the kind says
+ * @param number the request, invocation or read, depending on the kind
  */
 public record ClientTimer(Kind kind, long number) {
     /** What a client waits for. */

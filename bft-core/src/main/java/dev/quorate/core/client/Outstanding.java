@@ -28,14 +28,14 @@ final class Outstanding {
         this.delayMillis = delayMillis;
     }
 
-    /** The same request for replicas of which none has answered yet. */
+    /** Replaces the request with a newly sealed copy, and forgets the replies. */
     void startOver(Verified<Request> again) {
         request = again;
         replies.clear();
         askedForWhole = false;
     }
 
-    /** The last word of each replica counts: one that restarted may have more to say than before. */
+    /** Each replica's latest reply counts: one that has restarted may know more than before. */
     void keep(Reply reply) {
         replies.merge(
                 reply.replica(),

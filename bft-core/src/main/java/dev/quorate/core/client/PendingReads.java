@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * {@code r} replicas sent the same result with the same stamp.
  */
 final class PendingReads {
-    /** A read that did not come to an end: it has to be ordered. */
+    /** A read that did not complete: it has to be ordered. */
     record Failed(long invocation, ClientEvent.Invoke invoke) {}
 
     private static final class Pending {
@@ -108,7 +108,7 @@ final class PendingReads {
         return Optional.of(new Completed(read.invocation, read.invoke.ticket(), result.get()));
     }
 
-    /** Returns the reads that cannot come to an end any more, whatever those who can still answer may say. */
+    /** Returns the reads that can no longer complete, whatever the remaining replicas answer. */
     List<Failed> hopeless(List<ClientEffect> effects) {
         return List.copyOf(pending.keySet()).stream()
                 .flatMap(number -> hopeless(number, effects).stream())
@@ -123,7 +123,7 @@ final class PendingReads {
                         .toList();
     }
 
-    /** Returns the read of that number if it is one of these. */
+    /** Returns the read of that number if it can no longer complete. */
     Optional<Failed> hopeless(long number, List<ClientEffect> effects) {
         Pending read = pending.get(number);
         return read == null || isPossible(read) ? Optional.empty() : Optional.of(fail(number, read, effects));
@@ -140,7 +140,7 @@ final class PendingReads {
                                         !isError(said) && matching(read, said).size() + open >= quorum));
     }
 
-    /** Whoever could not read has said nothing of the state. */
+    /** An error reply carries no information about the state. */
     private static boolean isError(ReadReply said) {
         return said.answer().whole().stream().anyMatch(result -> result.outcome() != Result.Outcome.OK);
     }
@@ -152,7 +152,7 @@ final class PendingReads {
                 .toList();
     }
 
-    /** Its time is over. Returns what has to be ordered. */
+    /** The read has timed out. Returns it, to be ordered instead. */
     Optional<Failed> expired(long number, List<ClientEffect> effects) {
         Pending read = pending.get(number);
         return read == null ? Optional.empty() : Optional.of(fail(number, read, effects));
