@@ -13,14 +13,14 @@ import java.util.concurrent.CompletableFuture;
 final class AwaitedChanges {
     private record Awaited(CompletableFuture<ClusterConfig> inForce, Bytes configuration, long sinceNanos) {}
 
-    /** Those that have completed go when the others are looked at. */
+    /** Completed changes are removed at the next check. */
     private final List<Awaited> awaited = new ArrayList<>();
 
     void add(SignedChange change, CompletableFuture<ClusterConfig> inForce) {
         awaited.add(new Awaited(inForce, change.configuration(), System.nanoTime()));
     }
 
-    /** Gives up what has waited longer than that, and returns whether anything is left. */
+    /** Fails the changes that have waited longer than {@code patience}. Returns whether any are left. */
     boolean areAwaited(Duration patience) {
         for (Awaited change : List.copyOf(awaited)) {
             if (System.nanoTime() - change.sinceNanos > patience.toNanos()) {
@@ -31,7 +31,7 @@ final class AwaitedChanges {
         return !awaited.isEmpty();
     }
 
-    /** This configuration is in force. Who has asked for another one is told by the replicas that it cannot come any more. */
+    /** This configuration is in force. The replicas refuse any other change that is still awaited. */
     void began(Bytes configuration, ClusterConfig next) {
         for (Awaited change : List.copyOf(awaited)) {
             if (change.configuration.equals(configuration)) {

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The clients that are connected: at most so many connections of each, and of all. One that has ended counts until all that
- * came over it has been handled: otherwise whoever connects again and again would fill the memory. Thread-safe.
+ * The clients that are connected: connections are limited per client and in total. A closed one counts until all its
+ * messages have been handled: otherwise a client that keeps reconnecting would fill the memory. Thread-safe.
  */
 final class ClientConnections {
     private record SessionKey(ClientId client, long name) {
@@ -56,7 +56,7 @@ final class ClientConnections {
         });
         SessionKey session = SessionKey.of(client, connection.session());
         if (bySession.remove(session, connection)) {
-            // Perhaps an older one, or one that has come from the epoch before in another order.
+            // Fall back to an older connection, or one carried over from the previous epoch in a different order.
             byClient.getOrDefault(client, Set.of()).stream()
                     .filter(other -> SessionKey.of(client, other.session()).equals(session))
                     .forEach(other -> bySession.put(session, other));

@@ -50,9 +50,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives the state machine of one client. Everything happens on the client's event loop.
  *
- * <p>Whenever a connection stands, what is under way goes out over it, whoever got it before: a replica that was not
- * connected may have lost the request, and it may have executed it and found nobody to answer to. So the first request
- * of a new client does not wait for a retransmission.
+ * <p>Whenever a connection opens, all outstanding requests are sent over it, wherever they were sent before: a replica
+ * that was not connected may have lost the request, and it may have executed it and found nobody to answer to. So the
+ * first request of a new client does not wait for a retransmission.
  */
 final class ClientDriver {
     private static final Logger LOG = LoggerFactory.getLogger(ClientDriver.class);
@@ -68,7 +68,7 @@ final class ClientDriver {
     private final Map<Long, CompletableFuture<byte[]>> invocations = new HashMap<>();
     /** Invocations that start in a moment. */
     private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
-    /** Connections with something that has not left yet. */
+    /** Connections with unflushed frames. */
     private final Set<Connection> unflushed = new LinkedHashSet<>();
     /** Requests under way, by number. As many as a session may have. */
     private final Map<Long, Verified<Request>> underWay = new TreeMap<>();
@@ -80,12 +80,12 @@ final class ClientDriver {
     private volatile Dialers dialers = Dialers.NONE;
     /** The configuration in force, as far as this client knows. */
     private volatile ClusterConfig cluster;
-    /** Those with which it was started. */
+    /** The limits with which the client was started. */
     private Limits patience;
 
     private ClientSides sides;
     private long lastTicket;
-    /** What those are told who still want something; empty as long as the client is open. */
+    /** The failure that callers get once the client is closed; empty while it is open. */
     private Optional<InvocationException> closed = Optional.empty();
 
     ClientDriver(EventLoop loop, ClientCore core, Rejections rejections) {
@@ -121,7 +121,7 @@ final class ClientDriver {
         guard(this::askForEpoch);
     }
 
-    /** Says something to all replicas as long as somebody waits: one whose epoch is a later one answers how this one ended. */
+    /** Polls all replicas while a change is awaited. A replica in a later epoch answers with this epoch's HANDOVER. */
     private void askForEpoch() {
         cancel(asking);
         if (closed.isEmpty() && changes.areAwaited(patience.period(Limit.CLIENT_TIMEOUT))) {
@@ -131,7 +131,7 @@ final class ClientDriver {
         }
     }
 
-    /** The epoch has ended that this client is in: its session goes on in the next one. */
+    /** The client's epoch has ended: its session continues in the next one. */
     private void follow(Handover handover) {
         NextEpoch next = sides.nextEpoch(cluster, handover, patience);
         cluster = next.cluster();
@@ -160,7 +160,7 @@ final class ClientDriver {
         });
     }
 
-    /** Starts together what was invoked while this thread had other things to do first. */
+    /** Starts, as one group, the invocations that arrived while this thread was busy. */
     private void startGathered() {
         if (gathered.isEmpty()) {
             return;
@@ -174,7 +174,7 @@ final class ClientDriver {
         start(result, ticket -> handleNext(new ClientEvent.Read(ticket, operation)));
     }
 
-    /** Handles what comes after everything that was invoked before. */
+    /** Handles an event after all earlier invocations. */
     private void handleNext(ClientEvent event) {
         startGathered();
         handle(event);
@@ -200,7 +200,7 @@ final class ClientDriver {
         closed.ifPresent(answer::completeExceptionally);
     }
 
-    /** Who has given wrong answers lately. On any thread. */
+    /** The replicas that have given wrong answers lately. On any thread. */
     List<ReplicaId> contradicted() {
         return faulty.lately();
     }
@@ -230,7 +230,7 @@ final class ClientDriver {
     // --- channels
 
     /**
-     * A connection stands.
+     * A connection has opened.
      *
      * @param epoch for which it was made: in another one, the replica may have another id
      */
@@ -325,7 +325,7 @@ final class ClientDriver {
         }
     }
 
-    /** A step that was cut short leaves a session of which nobody knows where it stands: nobody is to wait for it. */
+    /** A failed step leaves the session in an unknown state, so the client closes rather than keep callers waiting. */
     private void guard(Runnable step) {
         try {
             step.run();
@@ -360,7 +360,7 @@ final class ClientDriver {
         } else if (effect instanceof ClientEffect.Contradicted lie) {
             if (faulty.caught(lie.replica()) > 0) {
                 LOG.warn(
-                        "{}: {} is faulty: it answered something else than what enough others vouch for",
+                        "{}: {} is faulty: its answer differs from the one that enough others vouch for",
                         core.id(),
                         lie.replica());
             }

@@ -103,7 +103,7 @@ public final class ClientRuntime implements BftClient {
         }
     }
 
-    /** Microseconds since 1970: other ones than in earlier runs. The replicas say which id to use if the clock was set back. */
+    /** Microseconds since 1970: different in every run. The replicas say which id to use if the clock was set back. */
     private static long newSession() {
         long now = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
         return LAST_SESSION.updateAndGet(last -> Math.max(last + 1, now));

@@ -5,7 +5,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.runtime.ClientCore;
 
-/** What one client needs anew in each epoch. */
+/** The parts that a client rebuilds for each epoch. */
 interface ClientSides {
     /** See {@link NextEpoch#of}. */
     NextEpoch nextEpoch(ClusterConfig ended, Handover handover, Limits patience);

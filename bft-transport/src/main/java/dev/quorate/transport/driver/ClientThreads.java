@@ -14,10 +14,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that all clients of a process share: there from the first client to the last. Thread-safe.
+ * The threads that all clients of a process share: they live from the first client to the last. Thread-safe.
  *
  * <p>Each client belongs to one event loop, which drives its state machine and its channels: so a client needs no lock,
- * and hundreds of them no hundreds of threads.
+ * and hundreds of clients do not need hundreds of threads.
  */
 final class ClientThreads {
     private static final int MAX_EVENT_LOOPS = 2;
@@ -35,7 +35,7 @@ final class ClientThreads {
 
     private record Address(String host, int port) {}
 
-    /** The last one that any of the clients went on in. */
+    /** The latest epoch that any of the clients has entered. */
     private NextEpoch nextEpoch;
 
     private ClientThreads() {
@@ -52,7 +52,7 @@ final class ClientThreads {
         return shared;
     }
 
-    /** The client is done. The last one ends the threads and, unless it is one of them, waits for that. */
+    /** The client is done. The last one ends the threads and, unless it runs on one of them, waits for them. */
     void release() {
         synchronized (ClientThreads.class) {
             if (--users > 0) {
@@ -76,7 +76,7 @@ final class ClientThreads {
         return helper;
     }
 
-    /** What all clients of this process share who dial that replica. */
+    /** The limit shared by all clients of this process that dial the replica. */
     DialLimit dialLimit(ReplicaInfo replica) {
         return dialLimits.computeIfAbsent(
                 new Address(replica.host(), replica.port()), address -> new DialLimit(HANDSHAKES_FOR_EACH_REPLICA));

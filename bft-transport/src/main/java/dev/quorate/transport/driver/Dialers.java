@@ -12,13 +12,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** One member's ways to the replicas that it dials. Thread-safe. */
+/** One member's dialers, one for each replica that it dials. Thread-safe. */
 record Dialers(List<Dialer> all) {
     static final Dialers NONE = new Dialers(List.of());
 
     /**
-     * The ways to the replicas of another epoch. Those that lead to a member that stays where it is stay, too, and the others
-     * are closed. Returns at once.
+     * The dialers for another epoch. Keeps those whose replica has not moved, and closes the others. Returns at once.
      *
      * @param dials makes a new one
      */
@@ -49,8 +48,8 @@ record Dialers(List<Dialer> all) {
     }
 
     /**
-     * Which replicas and this client do not talk to each other, by reason; empty if there are none. A faulty replica may
-     * refuse a client for no reason, so this explains a failure and is none.
+     * The replicas that refuse this client or that it refuses, by reason; empty if there are none. A faulty replica may
+     * refuse a client for no reason, so this explains a failure but is not one itself.
      */
     Optional<String> refusals() {
         Map<String, List<ReplicaId>> byReason = new LinkedHashMap<>();

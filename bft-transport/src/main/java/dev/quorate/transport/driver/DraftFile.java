@@ -21,12 +21,14 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * Drafts on disk, in two files of which the older is begun again when the newer is full. For one thread.
+ * Drafts on disk, in two files used in turn: the older is overwritten when the newer is full. For one thread.
  *
  * <p>They are written but not synced: they survive the death of the process, but not a loss of power.
  */
 final class DraftFile implements AutoCloseable {
-    /** How many of the newest there are at least: more than a round, which ends early, and a new view make together. */
+    /**
+     * The minimum number of recent drafts kept: more than a round (which ends early) and a new view produce together.
+     */
     static final int KEPT = 400;
 
     private static final int HEADER = 2 * Integer.BYTES;

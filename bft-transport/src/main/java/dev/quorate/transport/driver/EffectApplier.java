@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Makes happen what the protocol wants to happen. For the replica thread only, which waits for the store. */
+/** Applies the protocol's effects. For the replica thread only, which waits for the store. */
 final class EffectApplier {
     /** Small requests can ask for large results again, and each reply that waits holds copies of one. */
     private static final int MOST_REPLY_BYTES = 4 << 20;
@@ -30,7 +30,7 @@ final class EffectApplier {
     private long replyBytes;
 
     /**
-     * @param happened gets what some effects lead to
+     * @param happened gets the events that some effects produce
      * @param ended gets the first event of the next epoch
      * @param failed stops the replica, since its store or its USIG has failed
      */
@@ -79,7 +79,7 @@ final class EffectApplier {
         outgoing.flush();
     }
 
-    /** Whether what there is should be applied before anything more is handled. */
+    /** Whether the queued effects should be applied before anything more is handled. */
     boolean mustApply() {
         return persistence.mustPersist() || replyBytes > MOST_REPLY_BYTES;
     }
@@ -136,7 +136,7 @@ final class EffectApplier {
         }
     }
 
-    /** Nothing that waits happens any more. */
+    /** Cancels all queued effects. */
     private void fail(IOException cause) {
         effects.cancel();
         failed.accept(cause);

@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Whom this replica has caught at a lie, and who was told of it. Thread-safe. */
+/** Tracks the replicas caught lying, and when each was reported. Thread-safe. */
 final class FaultyPeers {
-    /** After this a replica that lies no more counts as mended. */
+    /** A replica that has not lied for this long counts as repaired. */
     private static final long REMEMBERED_NANOS = TimeUnit.HOURS.toNanos(1);
-    /** One that goes on lying is reported again after this. */
+    /** A replica that keeps lying is reported again after this time. */
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private record Lies(long lastNanos, long reportedNanos, long since) {}

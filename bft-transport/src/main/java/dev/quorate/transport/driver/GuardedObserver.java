@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a replica from what its observer throws. */
+/** Protects a replica from anything that its observer throws. */
 final class GuardedObserver implements ReplicaObserver {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedObserver.class);
 

@@ -27,17 +27,17 @@ import org.slf4j.LoggerFactory;
 /**
  * What arrived over one connection, on its way through validation to the replica thread, in order.
  *
- * <p>Bounded over the whole way: a frame takes up room from its arrival until the protocol has handled it. When there is
- * none left the connection is not read any more, so that no queue further on needs a bound of its own, and a peer that
- * sends too much waits for itself only.
+ * <p>Bounded over the whole way: a frame takes up room from its arrival until the protocol has handled it. When there
+ * is none left the connection is not read any more, so that no queue further on needs a bound of its own, and a peer
+ * that sends too much delays only itself.
  */
 final class InboundQueue implements Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(InboundQueue.class);
     /** Frames validated before other connections get their turn. */
     private static final int TURN = 32;
     /**
-     * A signed envelope takes up at least this much: cluster id, type and signature with their tags. Whatever is shorter
-     * is cheap to validate, and not worth the way to another thread.
+     * A signed envelope takes up at least this much: cluster id, type and signature with their tags. Whatever is
+     * shorter is cheap to validate, and not worth handing to another thread.
      */
     private static final int SHORTEST_SIGNED = 86;
 
@@ -56,7 +56,7 @@ final class InboundQueue implements Receiver {
 
     private final Queue<Bytes> unvalidated = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unvalidatedCount = new AtomicInteger();
-    /** Those that take up room, and one more as long as the connection stands. */
+    /** The frames that take up room, plus one while the connection is open. */
     private final AtomicInteger frames = new AtomicInteger(1);
 
     private final AtomicLong bytes = new AtomicLong();
@@ -69,7 +69,7 @@ final class InboundQueue implements Receiver {
 
     /**
      * @param onClosed called once the connection has ended
-     * @param onDone called once that is so, and everything that came over it has been handled; on any thread
+     * @param onDone called once it has ended and everything that came over it has been handled; on any thread
      */
     InboundQueue(
             Connection connection,
@@ -134,7 +134,7 @@ final class InboundQueue implements Receiver {
     }
 
     /**
-     * Tells a peer that speaks in an earlier epoch how that ended, but not with each of its messages. A peer that has been away for
+     * Tells a peer that is still in an earlier epoch how it ended, at a limited rate. A peer that has been away for
      * long follows from epoch to epoch, and is told of each at once.
      */
     private void answerIfLate(Validation.Rejected rejected, Bytes frame) {
@@ -218,7 +218,7 @@ final class InboundQueue implements Receiver {
         if (!paused) {
             paused = true;
             connection.setReading(false);
-            // What was handled before this thread said "paused" did not resume.
+            // Frames handled before this thread set "paused" did not resume reading.
             resume();
         }
     }

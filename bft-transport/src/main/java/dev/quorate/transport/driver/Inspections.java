@@ -16,14 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** The questions of one client to single replicas about where they stand. Everything happens on one event loop. */
+/** One client's status queries to individual replicas. Everything happens on one event loop. */
 final class Inspections {
     private static final long TIMEOUT_MILLIS = 2000;
 
     private final EventLoop loop;
     private ClientCore core;
     private final Map<ReplicaId, Connection> connections = new HashMap<>();
-    /** By nonce; those whose replica is not connected wait for that. */
+    /** Open queries by nonce. A query waits until its replica is connected. */
     private final Map<Long, Open> open = new TreeMap<>();
 
     private long lastNonce;
@@ -35,7 +35,7 @@ final class Inspections {
         this.core = core;
     }
 
-    /** Other replicas, perhaps, under the same ids: what was asked is asked of them once they are connected. */
+    /** In a new epoch, the ids may name other replicas. Open queries are resent once they connect. */
     void follow(ClientCore next) {
         core = next;
         connections.clear();
@@ -51,7 +51,7 @@ final class Inspections {
         }
     }
 
-    /** What was asked before is asked now. */
+    /** Sends this replica's open queries. */
     void connected(ReplicaId replica, Connection connection) {
         connections.put(replica, connection);
         open.forEach((nonce, question) -> {

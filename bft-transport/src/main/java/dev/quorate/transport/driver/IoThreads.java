@@ -21,7 +21,7 @@ final class IoThreads {
                 NioIoHandler.newFactory());
     }
 
-    /** Threads for the expensive steps of handshakes. They end while there are none. */
+    /** Threads for the expensive steps of handshakes. They end when idle. */
     static ThreadPoolExecutor forHandshakes(String name, int threads, int mostWaiting) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads,

@@ -33,7 +33,7 @@ final class KnownUsigs implements UiVerifier {
      * Knows those of the configuration.
      *
      * @param context the verifying replica's own
-     * @param earlier what else counts as a replica's
+     * @param earlier a replica's earlier USIGs that still count
      * @throws IllegalArgumentException if one of them is no valid identity of that provider
      */
     KnownUsigs(
@@ -56,14 +56,14 @@ final class KnownUsigs implements UiVerifier {
         }
     }
 
-    /** What a faulty replica has rejoined with need not be valid: then what it says counts nowhere. */
+    /** A faulty replica may have rejoined with an invalid USIG. Then all its UIs are rejected. */
     private static UsigVerifier verifier(UsigProvider provider, UsigContext context, UsigIdentity identity)
             throws IOException {
         try {
             return provider.verifier(context, identity);
         } catch (IllegalArgumentException e) {
             if (identity.epoch() == 0) {
-                throw e; // That of a new cluster: a mistake in its configuration.
+                throw e; // A new cluster's USIG: the configuration is wrong.
             }
             LOG.warn("One of the cluster's USIGs is not valid here: {}", e.getMessage());
             return (message, ui) -> false;
@@ -76,7 +76,10 @@ final class KnownUsigs implements UiVerifier {
         return verifier != null && verifier.verify(message, ui);
     }
 
-    /** One that is not newer is refused when it is its turn. Stores of earlier releases have such, for which nobody vouches. */
+    /**
+     * A USIG that is not newer is refused later, when its REJOIN executes. Stores of earlier releases hold such USIGs,
+     * for which nobody vouches.
+     */
     @Override
     public boolean mayRejoinWith(ReplicaId replica, UsigIdentity usig) {
         UsigIdentity before = usigs.identity(replica);

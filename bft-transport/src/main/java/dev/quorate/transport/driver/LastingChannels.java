@@ -22,8 +22,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What of a replica's channels lasts from one epoch to the next: the listener, all connections, and the threads that serve them.
- * Otherwise all members would have to connect anew at the same moment. Thread-safe.
+ * The parts of a replica's channels that last from one epoch to the next: the listener, all connections, and the
+ * threads that serve them. Otherwise all members would have to reconnect at the same moment. Thread-safe.
  */
 final class LastingChannels {
     private static final int MAX_EVENT_LOOPS = 4;
@@ -43,10 +43,10 @@ final class LastingChannels {
     private Members members;
     private Listener listener;
     private Dialers dialers = Dialers.NONE;
-    /** Those that others have dialled, between two epochs. */
+    /** Incoming connections, held between two epochs. */
     private final List<Connection> accepted = new ArrayList<>();
 
-    /** @param id the replica's in its first epoch here, for the names of threads */
+    /** @param id the replica's id in its first epoch here, for the names of threads */
     LastingChannels(ReplicaId id) {
         String name = "quorate-replica-" + id.value();
         loops = IoThreads.eventLoops(name + "-io", MAX_EVENT_LOOPS);
@@ -54,7 +54,7 @@ final class LastingChannels {
         tlsTasks = IoThreads.forHandshakes(name + "-tls", Runtime.getRuntime().availableProcessors(), MOST_TLS_TASKS);
     }
 
-    /** How a replica with this key shows it. */
+    /** The channel security with which a replica proves that it has this key. */
     synchronized ChannelSecurity security(Identity own, ClusterConfig config) {
         if (!own.equals(identity)) {
             security = new ChannelSecurity(KeyCertificate.of(own, config.signatureScheme()));
@@ -75,7 +75,7 @@ final class LastingChannels {
     }
 
     /**
-     * An epoch begins: listens, dials the replicas with higher ids, and goes on with the connections that there are.
+     * An epoch begins: listens, dials the replicas with higher ids, and keeps the existing connections.
      *
      * @throws IOException if the replica cannot listen at its address
      */
@@ -84,7 +84,7 @@ final class LastingChannels {
         self = config.replica(id);
         boolean staysWhereItIs = before != null && self.host().equals(before.host()) && self.port() == before.port();
         if (!staysWhereItIs || !self.key().equals(before.key())) {
-            closeConnections(); // The others look elsewhere, or for another key.
+            closeConnections(); // Peers now expect another address or key.
         }
         accepted.forEach(connection -> connection.goOn(setup));
         accepted.clear();
@@ -134,7 +134,7 @@ final class LastingChannels {
         accepted.addAll(connections);
     }
 
-    /** Nobody is to take this replica for a live one. Returns at once. */
+    /** Disconnects, so that no peer mistakes this replica for a live one. Returns at once. */
     synchronized void disconnect() {
         if (listener != null) {
             listener.close();
@@ -149,7 +149,7 @@ final class LastingChannels {
         accepted.clear();
     }
 
-    /** Ends everything, and waits a bounded time for that; returns whether it has ended. Again: no effect. */
+    /** Ends everything, and waits a bounded time for that; returns whether it has ended. Idempotent. */
     boolean close() {
         disconnect();
         tlsTasks.shutdown();

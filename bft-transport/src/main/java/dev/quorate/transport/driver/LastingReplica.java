@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica from its start to its end: one {@link ReplicaRuntime} after the other, each for an epoch. What they share is the
- * service, the store, lasting channels, and who watches. Thread-safe.
+ * A replica from its start to its end: one {@link ReplicaRuntime} after the other, each for an epoch. They share the
+ * service, the store, lasting channels, and the observers. Thread-safe.
  */
 public final class LastingReplica implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(LastingReplica.class);
@@ -64,7 +64,7 @@ public final class LastingReplica implements Replica {
         LastingReplica replica = new LastingReplica(setup, resources);
         try {
             synchronized (replica) {
-                // What is in its store may end the epoch at once: the next one begins when this one has.
+                // The store's contents may end the epoch at once. The next one must wait until this one has begun.
                 replica.begin(Optional.empty());
             }
             replica.listener.ifPresent(ListenerThread::start);
@@ -90,7 +90,7 @@ public final class LastingReplica implements Replica {
                 ReplicaRuntime.start(now, core, channels, TransportLimits.of(cluster), resources, memory, this::ended);
     }
 
-    /** The replica does without: its store knows the configuration, too. */
+    /** A failed write is not fatal: the store has the configuration, too. */
     private void keep(ClusterConfig cluster) {
         try {
             setup.files().keep(cluster);
@@ -103,7 +103,7 @@ public final class LastingReplica implements Replica {
         }
     }
 
-    /** The epoch has ended. On the replica thread, which ends, too: somebody else has to wait for that. */
+    /** The epoch has ended. On the replica thread, which ends, too: another thread has to wait for it. */
     private void ended(Event.Recovered memory) {
         changing.incrementAndGet();
         watch.goesOn = true;
@@ -125,7 +125,7 @@ public final class LastingReplica implements Replica {
                 channels.close();
                 watch.end(id());
             } else if (resources.membership().removed()) {
-                LOG.info("{} is no member of the cluster any more, and stops", id());
+                LOG.info("{} is no longer a member of the cluster, and stops", id());
                 release();
                 removed = true;
             } else {
@@ -190,7 +190,7 @@ public final class LastingReplica implements Replica {
         // Not while the next epoch begins: there would be something left that nobody closes.
         synchronized (this) {
             current.close();
-            watch.end(id()); // Unless that has been said, as after an epoch that nothing follows.
+            watch.end(id()); // Unless already reported, as after the replica's last epoch.
             listener.ifPresent(LastingReplica::join);
         }
     }
@@ -206,7 +206,7 @@ public final class LastingReplica implements Replica {
         }
     }
 
-    /** Whoever observes the replica is told that it has stopped when it does, not when an epoch ends. */
+    /** Tells the observer of a stop only when the replica stops, not when an epoch ends. */
     private static final class Watch implements ReplicaObserver {
         private final ReplicaObserver observer;
         private final AtomicBoolean ended = new AtomicBoolean();
@@ -233,7 +233,7 @@ public final class LastingReplica implements Replica {
             }
         }
 
-        /** Again: no effect. */
+        /** Idempotent. */
         private void end(ReplicaId self) {
             if (ended.compareAndSet(false, true)) {
                 observer.stopped(self);

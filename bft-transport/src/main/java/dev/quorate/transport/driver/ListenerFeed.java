@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Finds what a listener wants to know in what a replica does anyway: a replica without a listener does nothing for it.
- * For the replica thread only.
+ * Derives a listener's calls from the replica's events and effects, so a replica without a listener pays nothing. For
+ * the replica thread only.
  */
 final class ListenerFeed implements ReplicaObserver {
     private final ListenerThread listener;

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class ListenerThread {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerThread.class);
 
-    /** So long it rests when it has told everything: to be woken for each call costs the replica more than the call. */
+    /** How long the thread sleeps on an empty queue: waking it for each call costs the replica more than the call. */
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final String name;
@@ -30,7 +30,7 @@ final class ListenerThread {
     private final Thread thread;
     private volatile boolean ending;
 
-    /** Calls left out since the last one that was not. Only for whoever posts. */
+    /** Calls dropped since the last one that was queued. For the posting thread only. */
     private long missed;
 
     ListenerThread(String name, ReplicaListener listener, int capacity) {
@@ -47,7 +47,7 @@ final class ListenerThread {
 
     /** Has the listener called soon, unless too many calls wait already. From one thread at a time. */
     void post(Consumer<ReplicaListener> call) {
-        // The call itself, and where calls were left out before it.
+        // Two entries: the call itself, and a notice of calls dropped before it.
         if (size.get() + 2 > capacity) {
             missed++;
             leftOut.increment();
@@ -72,7 +72,7 @@ final class ListenerThread {
         return leftOut.sum();
     }
 
-    /** After the calls that wait comes the last one. Returns at once. From the thread that posts. */
+    /** Queues the final call behind those that wait. Returns at once. From the thread that posts. */
     void end() {
         if (missed > 0) {
             long calls = missed;

@@ -9,12 +9,12 @@ import dev.quorate.core.runtime.Handovers;
 import dev.quorate.crypto.Bytes;
 
 /**
- * What a client has to know of the epoch that it goes on in. All clients of a process go on at the same moment, and reading a
- * configuration takes milliseconds. So one of them does it, and the others take over the result.
+ * What a client has to know of the epoch that it enters. All clients of a process switch at the same moment, and
+ * reading a configuration takes milliseconds. So one of them does it, and the others reuse the result.
  *
  * @param ended the configuration before
  * @param change the next one, as it was agreed on
- * @param patience of the client: how long it waits is its own business
+ * @param patience the client's own timeouts
  * @param cluster the configuration in force
  * @param own the same with that patience
  */

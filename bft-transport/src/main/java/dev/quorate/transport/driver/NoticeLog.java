@@ -113,7 +113,7 @@ final class NoticeLog implements Consumer<Notice> {
                     notice,
                     "executes nothing more, because the checkpoint at " + stall.sequenceNumber()
                             + " does not become stable: " + stall.agreeing() + " vouch for this replica's state, "
-                            + stall.differing() + " for a different one, and the others for none. Look after those that"
+                            + stall.differing() + " for a different one, and the others for none. Check those that"
                             + " differ or do not answer");
         } else if (notice instanceof Notice.Diverged diverged) {
             log(
@@ -122,7 +122,7 @@ final class NoticeLog implements Consumer<Notice> {
                     "diverged at " + diverged.sequenceNumber() + ": its state is " + diverged.own()
                             + ", but a quorum vouches for " + diverged.stable()
                             + ". Either the service is not deterministic, or this machine is faulty. The replica fetches"
-                            + " the right state, and votes again once it has that");
+                            + " the right state, and then votes again");
         } else if (notice instanceof Notice.RejoinExecuted rejoin) {
             log(
                     Level.INFO,

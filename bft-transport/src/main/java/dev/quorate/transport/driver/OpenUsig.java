@@ -32,15 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's USIG while the replica runs, and what it certified last before: with a durable counter, and drafts of its
- * messages, a replica that was killed leaves no counter whose message nobody has.
+ * A running replica's USIG, and the last messages that it certified in the previous run. With a durable counter and
+ * drafts, a killed replica leaves no counter value whose message is lost.
  */
 public final class OpenUsig implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenUsig.class);
-    /** Confirming may cost a round trip to a device, so it is done for so many at once. */
+    /** Confirming may cost a round trip to a device, so it is done for this many counters at once. */
     private static final int CONFIRM_AT_ONCE = 64;
 
-    /** How many epochs the USIG's directory may be ahead of what a replica without memory knows of itself. */
+    /** How many epochs the USIG's directory may be ahead of the last one known to a replica that lost its memory. */
     private static final int EPOCHS_AHEAD = 1 << 16;
 
     private ReplicaId self;
@@ -57,7 +57,7 @@ public final class OpenUsig implements AutoCloseable {
     private int kept;
     private int atOnce;
     private long last;
-    /** Up to where all that it certified is in the replica's store, if it has one. */
+    /** The counter up to which all certified messages are in the replica's store, if it has one. */
     private long persisted;
 
     private long confirmed;
@@ -70,7 +70,7 @@ public final class OpenUsig implements AutoCloseable {
         this.maxMessageBytes = maxMessageBytes;
     }
 
-    /** From now on, this is the replica's own. */
+    /** Makes {@code opened} the replica's USIG. */
     private void use(Usig opened, Optional<KnownCounter> inLog) throws IOException {
         own = opened;
         known = inLog;
@@ -131,7 +131,7 @@ public final class OpenUsig implements AutoCloseable {
         }
     }
 
-    /** One that is going to be renewed must have room for its counter, and that has to be known before anything is lost. */
+    /** A USIG that will be renewed needs a place for its counter. Checks this before anything is discarded. */
     private static void refuseUnfit(UsigProvider provider, UsigContext context, Optional<ReplicaMemory> memory)
             throws IOException {
         try (Usig old = open(provider, context, memory.flatMap(ReplicaMemory::knownCounter), memory)) {
@@ -175,9 +175,9 @@ public final class OpenUsig implements AutoCloseable {
     }
 
     /**
-     * Begins a new epoch, in which the others believe this replica once they have executed its REJOIN.
+     * Begins a new epoch, in which the others trust this replica once they have executed its REJOIN.
      *
-     * @param least the lowest epoch that may be
+     * @param least the lowest permitted epoch
      * @throws IOException if the provider cannot begin one
      */
     UsigIdentity renew(long least) throws IOException {
@@ -203,7 +203,7 @@ public final class OpenUsig implements AutoCloseable {
             try {
                 return provider.renew(context, epoch);
             } catch (IllegalArgumentException e) {
-                // What is in its directory may be of a higher one than this replica knows that it has ever had.
+                // The USIG's directory may hold a higher epoch than this replica remembers.
                 if (epoch >= least + EPOCHS_AHEAD) {
                     throw new IOException("the USIG does not begin a new epoch: " + e.getMessage(), e);
                 }
@@ -226,7 +226,7 @@ public final class OpenUsig implements AutoCloseable {
             if (present.identity().equals(usigs.identity(id))) {
                 use(present, Optional.empty());
             } else {
-                // It was made for an epoch that did not end for this replica's sake: the next REJOIN makes another.
+                // This USIG was made for a REJOIN that did not end the epoch. The next REJOIN makes another.
                 present.close();
             }
         }
@@ -239,7 +239,7 @@ public final class OpenUsig implements AutoCloseable {
             return provider.open(context, known);
         } catch (UsigStateException e) {
             if (e.reason() == UsigStateException.Reason.LOG_LOST) {
-                requireSyncedLog(memory, context.directory()); // Else nothing is lost, it is just not looked for.
+                requireSyncedLog(memory, context.directory()); // With no synced log, it is not lost, just unread.
             }
             throw e;
         }
@@ -288,8 +288,8 @@ public final class OpenUsig implements AutoCloseable {
                 .count();
         if (missing > 0) {
             LOG.warn(
-                    "{} of the last messages that the USIG has certified are not here: after a loss of power, or if"
-                            + " somebody else used it. This replica takes part again if another one has them all",
+                    "{} certified messages are missing from the draft files: the power failed, or somebody else"
+                            + " used the USIG. This replica takes part again if another replica has them all",
                     missing);
         }
         return List.copyOf(frames.values());
@@ -316,8 +316,8 @@ public final class OpenUsig implements AutoCloseable {
     }
 
     /**
-     * The replica starts: notes that the epoch has begun. Once it has given out something, a USIG whose counter is in the
-     * log is only opened again if the log knows at least that.
+     * The replica starts: notes that the epoch has begun. Once it has issued a UI, a USIG whose counter is in the log
+     * is only opened again if the log records at least its epoch.
      */
     void begin(ReplicaMemory memory) throws StoreException {
         memory.follow(() -> isInLog() ? Optional.of(counter(last)) : Optional.empty());
@@ -337,14 +337,14 @@ public final class OpenUsig implements AutoCloseable {
     }
 
     /**
-     * Whether so much was certified that is not in the replica's store yet that it has to be, before there is more: a crash
-     * would leave counters without messages, once there are more of them than drafts.
+     * Whether certified messages must be persisted before more are certified. Once they outnumber the drafts, a crash
+     * would leave counters without messages.
      */
     boolean isMuchNotPersisted() {
         return drafts.isPresent() && last - persisted >= kept / 4;
     }
 
-    /** All that it certified so far is in the replica's store, if it has one, durably. */
+    /** All messages certified so far are durable in the replica's store, if it has one. */
     void persisted() {
         persisted = last;
         try {
@@ -369,9 +369,9 @@ public final class OpenUsig implements AutoCloseable {
     private void note(Bytes draft) throws IOException {
         if (last - confirmed >= kept + atOnce) {
             boolean isFull = last - confirmed >= own.maxUnconfirmed();
-            // What a crash may take has to be given out again, as long as there is room for it: there always is,
-            // but for a new view with a very large window. With a counter in the log, what is said of it then comes
-            // true before any of these messages leaves.
+            // UIs that a crash may lose stay unconfirmed, so that the USIG can return them again. There is always room
+            // for them, except for a new view with a very large window. With a counter in the log, those confirmed
+            // early become durable before any of their messages is sent.
             long upTo = isFull ? last - kept : Math.min(last - kept, persisted);
             if (upTo > confirmed) {
                 confirm(upTo);
@@ -383,7 +383,7 @@ public final class OpenUsig implements AutoCloseable {
         last++;
     }
 
-    /** Lets others open it. Not while the replica runs; again: no effect. */
+    /** Releases the USIG. Must not be called while the replica runs. Idempotent. */
     @Override
     public void close() {
         if (!closed) {
@@ -403,7 +403,7 @@ public final class OpenUsig implements AutoCloseable {
         drafts = Optional.empty();
     }
 
-    /** The one that is in use: a renewal puts another in its place. */
+    /** Delegates to the USIG in use, which a renewal replaces. */
     private final class Current implements Usig {
         private Usig get() {
             if (own == null) {

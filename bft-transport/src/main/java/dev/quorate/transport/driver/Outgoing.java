@@ -7,7 +7,7 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.Connection;
 
-/** What the replica thread may have sent. For that thread only. Whatever is sent may get lost. */
+/** How the replica thread sends messages. For that thread only. Whatever is sent may get lost. */
 interface Outgoing {
     void send(ReplicaId to, Bytes frame);
 
@@ -21,7 +21,7 @@ interface Outgoing {
     /** Answers over the connection over which a question came. */
     void answer(Connection connection, Bytes frame);
 
-    /** Lets everything leave that was sent since the last call. */
+    /** Flushes everything sent since the last call. */
     void flush();
 
     /** What {@code status} says, and what the channels add to it. */

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The replica thread: the only one that touches the protocol.
  *
- * <p>It takes all that waits, has the protocol handle each, and then applies the effects of all of them together: one
- * sync, one flush. Load forms the groups, no timer does. What other replicas sent goes before what clients sent, but
+ * <p>It takes all waiting events, has the protocol handle each, and then applies the effects of all of them together:
+ * one sync, one flush. Load, not a timer, forms the groups. What other replicas sent goes before what clients sent, but
  * clients get their turn in each round.
  */
 final class ReplicaLoop {
@@ -52,7 +52,7 @@ final class ReplicaLoop {
     private Outgoing outgoing;
     private EffectApplier applier;
     private Runnable onStopped;
-    /** Null once it was given: a whole state may be in it. */
+    /** Null once the protocol has received it, since it may hold a whole state. */
     private Event.Recovered recovered;
 
     private volatile boolean stopping;
@@ -66,7 +66,7 @@ final class ReplicaLoop {
         this.observer = observer;
         this.lastStatus = protocol.status();
         this.thread = new Thread(this::run, name);
-        // A process goes on for as long as its replica, so that a program needs nothing but to start one.
+        // The replica keeps the process alive, so a program only has to start it.
         thread.setDaemon(false);
     }
 
@@ -241,7 +241,7 @@ final class ReplicaLoop {
         whenApplied.clear();
     }
 
-    /** Nobody waits for a thread that has ended. */
+    /** Answers the queued queries, so that no caller waits for a thread that has ended. */
     private void answerQueries() {
         for (Work work = urgent.poll(); work != null; work = urgent.poll()) {
             if (work instanceof Work.Query query) {

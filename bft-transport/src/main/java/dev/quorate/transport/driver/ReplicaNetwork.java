@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * {@link Outgoing} by the replica thread.
  */
 final class ReplicaNetwork implements Outgoing, Acceptor {
-    /** The one that stands, and some that have ended, but left behind what is not handled yet. */
+    /** The open connection, plus closed ones whose messages have not been handled yet. */
     private static final int CONNECTIONS_OF_A_REPLICA = 3;
 
     private final ReplicaCore core;
@@ -106,7 +106,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 this);
     }
 
-    /** Connects to the others; not if the replica has stopped before it came to that. */
+    /** Connects to the other replicas, unless this one has already stopped. */
     synchronized void start(ClusterConfig config) throws IOException {
         if (!closed) {
             channels.begin(setup, config, core.id());
@@ -161,7 +161,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 return Optional.empty();
             }
             Receiver receiver = replicaConnected(replica.id(), connection);
-            return closed ? Optional.empty() : Optional.of(receiver); // What is added after the end, nobody closes.
+            return closed ? Optional.empty() : Optional.of(receiver); // Nothing would close one added this late.
         }
         ClientId client = ((Peer.OfClient) connection.peer()).id();
         return files.exceed(2 * limits.spareFiles()) && clients.add(client, connection) && !closed
@@ -179,10 +179,13 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
         return files.exceed(limits.spareFiles());
     }
 
-    /** The newest connection counts: the replica made it because the one before was lost, known here or not. */
+    /**
+     * The newest connection counts: the replica made it because the one before was lost, even if this side has not
+     * noticed.
+     */
     private Receiver replicaConnected(ReplicaId peer, Connection connection) {
         Connection previous;
-        // Two event loops may be at it: what the protocol hears last has to be what is so.
+        // Two event loops may race here: the protocol's last event must match the actual state.
         synchronized (replicas) {
             previous = replicas.getAndSet(peer.value(), connection);
             loop.post(new Work.Happened(new Event.PeerConnected(peer)), true);

@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What only one replica at a time may use, and keeps open while it runs: its store and its USIG. */
+/** A replica's store and USIG, which it holds open exclusively while it runs. */
 public final class ReplicaResources implements AutoCloseable, Persistence {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaResources.class);
 
@@ -78,7 +78,7 @@ public final class ReplicaResources implements AutoCloseable, Persistence {
                 usig = Optional.of(OpenUsig.open(cluster, self, directory(setup.usig()), memory, setup.bootstrap()));
             }
             if (memory.isPresent()) {
-                // Only now: a replica that is refused has said nothing, and forgets nothing.
+                // Only now: a replica that is refused has sent nothing, and forgets nothing.
                 memory.get().begin(setup.bootstrap());
                 describe(memory.get(), cluster, self, setup.bootstrap());
                 if (usig.isPresent()) {
@@ -98,7 +98,7 @@ public final class ReplicaResources implements AutoCloseable, Persistence {
                 + " replica's is, with Replica.builder().usig(directory)"));
     }
 
-    /** The epoch begins that {@link #endEpoch} has ended the last one for: its configuration may need another USIG, or none. */
+    /** Begins the next epoch after {@link #endEpoch}. Its configuration may need another USIG, or none. */
     void enter() throws IOException {
         ClusterConfig cluster = membership.config();
         if (cluster.usig().isEmpty()) {
@@ -125,7 +125,7 @@ public final class ReplicaResources implements AutoCloseable, Persistence {
         }
         if (memory.isAmnesic(bootstrap)) {
             LOG.warn(
-                    "{} does not remember what it said before ({}), and may contradict it: it only listens, and counts"
+                    "{} does not remember what it sent before ({}), and may contradict it: it only listens, and counts"
                             + " among the f = {} faulty replicas, until it has rejoined",
                     self,
                     whyAmnesic(memory.condition(), bootstrap),
@@ -134,7 +134,7 @@ public final class ReplicaResources implements AutoCloseable, Persistence {
     }
 
     private static String whyAmnesic(Condition condition, boolean bootstrap) {
-        // A store that would remember, or has nothing to, does not if something else was lost that binds the replica.
+        // With an intact or bootstrapped store, the binding data must have been lost elsewhere.
         String elsewhere = "the counter of its USIG was lost";
         return switch (condition) {
             case FRESH -> bootstrap ? elsewhere : "its store is empty; if it never ran before, start it with bootstrap";
@@ -220,7 +220,7 @@ public final class ReplicaResources implements AutoCloseable, Persistence {
         }
     }
 
-    /** Lets others use them. Not while the replica runs; again: no effect. */
+    /** Releases the store and the USIG. Must not be called while the replica runs. Idempotent. */
     @Override
     public void close() {
         usig.ifPresent(OpenUsig::close);
@@ -228,14 +228,14 @@ public final class ReplicaResources implements AutoCloseable, Persistence {
     }
 
     private static void close(Optional<ReplicaMemory> memory) {
-        // An interrupt would close the store's files under its hands.
+        // An interrupt would close the store's files while it is using them.
         boolean interrupted = Thread.interrupted();
         try {
             if (memory.isPresent()) {
                 memory.get().close();
             }
         } catch (StoreException e) {
-            LOG.warn("The store could not be closed in good order: {}", e.getMessage());
+            LOG.warn("The store could not be closed cleanly: {}", e.getMessage());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

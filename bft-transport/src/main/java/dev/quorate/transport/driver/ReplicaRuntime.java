@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A replica in production: puts the threads around the state machine, and takes them away again. Thread-safe. */
+/** A replica in production: starts and stops the threads around the state machine. Thread-safe. */
 public final class ReplicaRuntime implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRuntime.class);
     private static final long STOP_TIMEOUT_MILLIS = 5000;
@@ -45,7 +45,7 @@ public final class ReplicaRuntime implements Replica {
     private final LastingChannels channels;
     private final ReplicaResources resources;
     private final AtomicBoolean closed = new AtomicBoolean();
-    /** Whether what is left belongs to the next epoch, and whether it is free for that. */
+    /** Whether the next epoch takes over the resources, and whether this one has released them. */
     private volatile boolean endsEpoch;
 
     private volatile boolean isFree;
@@ -104,7 +104,7 @@ public final class ReplicaRuntime implements Replica {
                     onEpochEnd.accept(next);
                     loop.stop();
                 },
-                failure -> loop.fail("it cannot keep what it says", failure));
+                failure -> loop.fail("its store or its USIG has failed", failure));
         service.start();
         if (memory.isEmpty()) {
             resources.usig().ifPresent(opened -> opened.recovered().forEach(this::giveBack));
@@ -112,13 +112,13 @@ public final class ReplicaRuntime implements Replica {
         loop.start(applier, network, memory, this::stopped);
     }
 
-    /** What this replica said last before it was stopped, and what nobody else may have. */
+    /** Replays one of this replica's last messages from before it stopped. Perhaps no peer has it. */
     private void giveBack(Bytes frame) {
         Validation validation = core.validator().validate(frame, new Peer.OfReplica(core.id()));
         if (validation instanceof Validation.Accepted accepted) {
             loop.post(new Work.Happened(new Event.Received(accepted.message())), true);
         } else {
-            LOG.warn("{} does not accept what it said itself: {}", core.id(), validation);
+            LOG.warn("{} rejects one of its own recovered messages: {}", core.id(), validation);
         }
     }
 
@@ -227,7 +227,7 @@ public final class ReplicaRuntime implements Replica {
         return loop.isRunning();
     }
 
-    /** Called on the replica thread when it ends: nobody is to take this replica for a live one. */
+    /** Called on the replica thread when it ends: no peer must mistake this replica for a live one. */
     private void stopped() {
         service.stop();
         results.end();
@@ -235,10 +235,10 @@ public final class ReplicaRuntime implements Replica {
     }
 
     /**
-     * Ends what the next epoch has no use for, and waits until nobody uses the service, the store and the USIG any more. That may
-     * take long: the service may just be reading a large state.
+     * Ends what the next epoch has no use for, and waits until nobody uses the service, the store and the USIG any
+     * more. That may take long: the service may just be reading a large state.
      *
-     * @param givesUp whether not to wait any longer
+     * @param givesUp whether to stop waiting
      * @return false if it gave up
      */
     boolean endEpoch(BooleanSupplier givesUp) {
@@ -271,7 +271,7 @@ public final class ReplicaRuntime implements Replica {
                     end();
                     done = true;
                 } catch (InterruptedException e) {
-                    // Once more: what was left open now, nobody could ever close.
+                    // Try again: anything left open now could never be closed.
                     interrupted = true;
                 }
             }
@@ -283,7 +283,7 @@ public final class ReplicaRuntime implements Replica {
         }
     }
 
-    /** Stops everything, and waits a bounded time for it. What has ended already stays so if this is done again. */
+    /** Stops everything, and waits a bounded time for it. Safe to call again. */
     private void end() throws InterruptedException {
         loop.stop();
         boolean clean = loop.join(STOP_TIMEOUT_MILLIS);
@@ -307,7 +307,7 @@ public final class ReplicaRuntime implements Replica {
         }
     }
 
-    /** Somebody else is closing it, and takes a bounded time for that. */
+    /** Waits for another thread that is closing the replica, which takes a bounded time. */
     private void awaitEnd() {
         try {
             ended.get(4 * STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);

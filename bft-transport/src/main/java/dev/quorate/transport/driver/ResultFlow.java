@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * batches would fill the memory. Thread-safe.
  */
 final class ResultFlow implements Consumer<Event> {
-    /** Of results that are on the way; a larger result has to be the only one. */
+    /** The limit for results in transit; a larger result must travel alone. */
     static final int MAX_BYTES = 16 << 20;
 
     private final Semaphore room = new Semaphore(MAX_BYTES);

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The one thread that touches the service: executes, reads and takes snapshots in the order of the protocol. What a
- * snapshot holds is written by another thread, while the service goes on; but only one at a time, so that the service has
- * no more than one view open: one that cannot write its state within a checkpoint interval slows its replica down.
+ * snapshot holds is written by another thread, while the service goes on; but only one at a time, so that the service
+ * has no more than one view open: a service that cannot write its state within a checkpoint interval slows its replica
+ * down.
  */
 final class ServiceThread {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceThread.class);
@@ -47,7 +48,7 @@ final class ServiceThread {
     private final Thread thread;
     private final ExecutorService snapshots;
     private volatile Thread snapshotThread;
-    /** The snapshot that is not closed yet, and its being written; null if there is none. For the service's thread only. */
+    /** The open snapshot and the task that writes it; null if there is none. For the service's thread only. */
     private ServiceRunner.PendingSnapshot openSnapshot;
 
     private Future<?> writing;
@@ -57,7 +58,7 @@ final class ServiceThread {
     /**
      * @param states keeps the service's states
      * @param done gets what the service did
-     * @param failed gets what the service cannot go on after; nothing is executed any more
+     * @param failed gets a fatal failure of the service; nothing is executed any more
      */
     ServiceThread(
             String name, ServiceRunner service, StateStore states, Consumer<Event> done, Consumer<Throwable> failed) {
@@ -124,7 +125,7 @@ final class ServiceThread {
             fail(e);
         } finally {
             add(() -> {
-                // If the service's thread has not waited for it meanwhile, it is still this one.
+                // This snapshot is still open, unless the service's thread has waited for it meanwhile.
                 if (pending.equals(openSnapshot)) {
                     awaitSnapshot();
                 }
@@ -133,7 +134,7 @@ final class ServiceThread {
         }
     }
 
-    /** Waits until the snapshot is written that is being written, if there is one, and closes it. */
+    /** Waits until the open snapshot, if any, is written, and closes it. */
     private void awaitSnapshot() throws InterruptedException, ExecutionException {
         if (openSnapshot != null) {
             writing.get();
@@ -143,7 +144,7 @@ final class ServiceThread {
         }
     }
 
-    /** A snapshot of the old state comes to its end first. */
+    /** A snapshot of the old state finishes first. */
     private Optional<Event> install(Effect.InstallState effect) throws Exception {
         awaitSnapshot();
         Event.StateInstalled installed = service.install(effect);
@@ -151,7 +152,7 @@ final class ServiceThread {
         return Optional.of(installed);
     }
 
-    /** Of what was cut short because the replica stops, nobody has to know. */
+    /** Reports a failure, unless the replica is stopping and so cut the work short. */
     private void fail(Throwable cause) {
         if (!stopped) {
             failed.accept(cause);
@@ -166,7 +167,7 @@ final class ServiceThread {
         }
     }
 
-    /** The service is left alone only once nobody writes its state any more. */
+    /** Releases the service only after the snapshot writer has finished. */
     private void end() {
         endSnapshots();
         try {
@@ -191,12 +192,12 @@ final class ServiceThread {
                 }
             }
         } catch (Throwable e) {
-            // An Error of the service as well: whether others get it, too, is unknown, so this replica may not go on.
+            // Errors too: other replicas may not get the same one, so this replica must stop.
             fail(e);
         }
     }
 
-    /** Nothing more is executed after what is being executed. Returns at once. */
+    /** Nothing more is executed after the current step. Returns at once. */
     void stop() {
         stopped = true;
         waiter.signal();
@@ -204,7 +205,7 @@ final class ServiceThread {
     }
 
     private void endSnapshots() {
-        stopped = true; // One that begins nevertheless does nothing.
+        stopped = true; // A snapshot task that still starts does nothing.
         snapshots.shutdown();
         Thread writer = snapshotThread;
         if (writer != null) {
@@ -212,7 +213,7 @@ final class ServiceThread {
         }
     }
 
-    /** From now on the service's threads leave the store alone; returns whether they do already. */
+    /** Bars the service's threads from the store. Returns whether they have stopped using it. */
     boolean leaveStore(long timeoutMillis) throws InterruptedException {
         return storeUse.end(timeoutMillis);
     }

@@ -4,8 +4,8 @@ import dev.quorate.core.storage.StoreException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who uses the store, of threads that may be interrupted otherwise: an interrupt would close the store's files. One thread
- * at a time uses it. Thread-safe.
+ * Shields a thread from interrupts while it uses the store, because they would close the store's files. One thread at a
+ * time uses it. Thread-safe.
  */
 final class StoreUse {
     /** Something that is done with the store. */
@@ -50,7 +50,7 @@ final class StoreUse {
         }
     }
 
-    /** From now on nobody begins to use the store; returns whether nobody does any more. */
+    /** Refuses new users of the store. Returns whether the store is now unused. */
     synchronized boolean end(long timeoutMillis) throws InterruptedException {
         ended = true;
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);

@@ -21,7 +21,7 @@ final class TimerQueue {
 
     private static final long ORIGIN = System.nanoTime();
 
-    /** Starts a timer, or starts it anew. */
+    /** Starts or restarts a timer. */
     void start(TimerId timer, long deadlineNanos) {
         Armed entry = new Armed(timer, deadlineNanos);
         armed.put(timer, entry);

@@ -28,7 +28,7 @@ final class Waiter {
         // Announced before the check, so that whoever brings work after the check sees that it has to signal.
         sleeper = Thread.currentThread();
         if (nanos > 0 && !hasWork.getAsBoolean()) {
-            // Interrupts are for what this thread calls. One that came too late would keep it from sleeping ever again.
+            // Interrupts are meant for code that this thread calls. A late one would keep it from ever sleeping again.
             boolean ignored = Thread.interrupted();
             LockSupport.parkNanos(this, nanos);
         }

@@ -18,7 +18,7 @@ sealed interface Work {
     /**
      * Anything else that the protocol has to know.
      *
-     * @param applied called once it does, and everything that it wants because of that has happened
+     * @param applied called once the protocol has handled the event and its effects are applied
      */
     record Happened(Event event, Runnable applied) implements Work {
         Happened(Event event) {

@@ -13,10 +13,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A few threads for short tasks of two kinds. What replicas sent goes before what clients sent, so that many clients do
- * not slow down agreement; but every few tasks of replicas one of a client gets its turn, so that a faulty replica does
- * not lock clients out. Thread-safe.
+ * not slow down agreement; but a client's task runs after every few replica tasks, so that a faulty replica does not
+ * lock clients out. Thread-safe.
  *
- * <p>Whoever submits bounds how much: here nothing is refused.
+ * <p>Callers must bound what they submit: the pool refuses nothing.
  */
 final class WorkerPool {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);

@@ -83,7 +83,7 @@ class UsigsTest {
     @Test
     void aReplicaWithAVolatileCounterStartsAgainToRejoin() throws Exception {
         Path folder = minbft("volatile", Map.of("counter", "volatile"));
-        String forgotten = "does not remember what it said before (the counter of its USIG was lost)";
+        String forgotten = "does not remember what it sent before (the counter of its USIG was lost)";
         assertThat(Cli.startAndStop(folder)).doesNotContain(forgotten);
         assertThat(Cli.startAndStop(folder)).contains(forgotten).doesNotContain("goes on from its store");
     }

@@ -59,7 +59,7 @@ class VerifyTest {
     @Test
     void aLostStoreIsNotTakenForANewReplica() throws Exception {
         ClusterFolder folder = ClusterFolder.create(temporary.resolve("cluster"), Protocol.PBFT, FreePorts.find(4), 1);
-        String forgotten = "does not remember what it said before";
+        String forgotten = "does not remember what it sent before";
         assertThat(Cli.startAndStop(folder.path())).doesNotContain(forgotten);
         assertThat(Cli.startAndStop(folder.path()))
                 .contains("goes on from its store")
