@@ -61,7 +61,12 @@ public final class OperatorCommand implements Runnable {
 
     /** Runs one command, and ends this process with its exit code. */
     public static void main(String[] args) {
-        System.exit(OneLineErrors.in(new CommandLine(new OperatorCommand())).execute(args));
+        System.exit(commandLine().execute(args));
+    }
+
+    static CommandLine commandLine() {
+        // The name of a folder may begin with @.
+        return OneLineErrors.in(new CommandLine(new OperatorCommand()).setExpandAtFiles(false));
     }
 
     /** Adds to a program those of the commands whose names it has not given to others. Returns the program. */

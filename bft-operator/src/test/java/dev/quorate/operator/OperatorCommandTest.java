@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,5 +173,15 @@ class OperatorCommandTest {
                 .isEqualToIgnoringNewLines(
                         "seats: internal error: java.lang.IllegalStateException: the best seats are taken");
         assertThat(top.exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void anArgumentThatBeginsWithAnAtSignIsNotExpanded() throws IOException {
+        String argument = "@" + Files.writeString(temporary.resolve("arguments"), "--help");
+        StringWriter err = new StringWriter();
+        CommandLine commands = OperatorCommand.commandLine().setErr(new PrintWriter(err, true));
+
+        assertThat(commands.execute("status", argument)).isEqualTo(2);
+        assertThat(err.toString()).contains("there is no folder " + argument);
     }
 }

@@ -63,4 +63,12 @@ final class MainTest {
         assertThat(simulate("--seed", "1", "--signatures", "rot13")).isEqualTo(2);
         assertThat(err.toString()).contains("known: pbft, minbft").contains("unknown signature scheme");
     }
+
+    @Test
+    void anArgumentThatBeginsWithAnAtSignIsNotExpanded(@TempDir Path directory) throws IOException {
+        String argument = "@" + Files.writeString(directory.resolve("arguments"), "--help");
+
+        assertThat(simulate(argument)).isEqualTo(2);
+        assertThat(err.toString()).contains(argument);
+    }
 }
