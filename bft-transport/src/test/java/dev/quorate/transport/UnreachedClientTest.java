@@ -2,6 +2,7 @@ package dev.quorate.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
@@ -77,6 +78,37 @@ class UnreachedClientTest {
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
             links.forEach(SilentLink::cut);
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(2);
+        }
+    }
+
+    @Test
+    @DisplayName("N5 All connections die silently, also those between replicas, and the next request is answered")
+    void n5SilentConnectionsBetweenReplicasAreReplacedToo() throws Exception {
+        LocalCluster cluster = LocalCluster.of(4, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 600_000));
+        ClusterConfig config = cluster.config();
+        List<SilentLink> links = new ArrayList<>();
+        List<Replica> replicas = new ArrayList<>();
+        // A replica dials only those with higher ids. These start first, and it knows them by their links.
+        for (int id = 3; id >= 0; id--) {
+            Replica replica = cluster.builder(id).cluster(config).start();
+            open.add(replica);
+            replicas.add(replica);
+            SilentLink link = new SilentLink(cluster.port(id));
+            open.add(link);
+            links.add(link);
+            List<ReplicaInfo> members = new ArrayList<>(config.replicas());
+            ReplicaInfo real = members.get(id);
+            members.set(id, new ReplicaInfo(real.id(), "127.0.0.1", link.port(), real.key()));
+            config = changed(config, members, config.clients(), config.limits());
+        }
+        try (BftClient client = BftClient.connect(config, cluster.client(0))) {
+            assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
+            await().forever().until(() -> replicas.stream()
+                    .map(Replica::status)
+                    .allMatch(status -> status.connectedReplicas().size() == 3 && status.connectedClients() == 1));
+            links.forEach(SilentLink::cut);
+            // Unlike join(), get() lets the timeout of the test interrupt it.
+            assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(2);
         }
     }
 

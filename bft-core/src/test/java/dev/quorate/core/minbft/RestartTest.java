@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
+import dev.quorate.core.message.FetchLog;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
@@ -248,5 +249,17 @@ final class RestartTest extends History {
         cluster.repeat();
         assertThat(machine(1).replica().status().view()).isEqualTo(new View(1));
         assertThat(machine(2).executed).hasSize(2);
+    }
+
+    @Test
+    void c5APrimaryThatRestartsBeforeItsNewViewDoesNotFetchIt() {
+        beginAs(1, 3);
+        demand(1, 0, 2);
+        self().restart();
+        cluster.tick(2);
+
+        assertThat(self().replica().status().view()).isEqualTo(new View(1));
+        assertThat(said(self(), MinNewView.class)).isEmpty();
+        assertThat(said(self(), FetchLog.class)).isEmpty();
     }
 }

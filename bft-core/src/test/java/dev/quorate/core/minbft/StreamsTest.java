@@ -3,6 +3,7 @@ package dev.quorate.core.minbft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
@@ -15,6 +16,7 @@ import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,18 @@ final class StreamsTest extends History {
 
         tell(missing);
         assertThat(committed()).containsOnlyKeys(1L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 0})
+    void aFetchLogFromBelowTheFirstCounterIsRejected(long from) {
+        beginAs(1, 3);
+        Verified<FetchLog> fetch = seal(new FetchLog(new ReplicaId(2), new ReplicaId(0), from));
+
+        assertThat(self().receive(fetch.frame(), 2))
+                .isInstanceOfSatisfying(
+                        Validation.Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(RejectionReason.MALFORMED));
     }
 
     @Test

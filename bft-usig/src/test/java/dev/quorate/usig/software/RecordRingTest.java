@@ -3,6 +3,10 @@ package dev.quorate.usig.software;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.UsigStateException;
@@ -18,6 +22,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class RecordRingTest {
     private static final int SLOTS = 4;
@@ -84,6 +89,25 @@ class RecordRingTest {
                 }
             }
         }
+    }
+
+    @Test
+    void d1ARepairIsLoggedThroughSlf4j() throws IOException {
+        MemoryStorage storage = filled(3);
+        storage.flip(at(0, 2));
+        Logger logger = (Logger) LoggerFactory.getLogger(RecordRing.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            ring(storage).recover("the file");
+        } finally {
+            logger.detachAppender(lines);
+        }
+        assertThat(lines.list).singleElement().satisfies(line -> {
+            assertThat(line.getLevel()).isEqualTo(Level.WARN);
+            assertThat(line.getFormattedMessage()).startsWith("the file: restored 1 record");
+        });
     }
 
     /** So a torn write, which may spoil a whole block of each copy, spoils both copies of no other record. */
