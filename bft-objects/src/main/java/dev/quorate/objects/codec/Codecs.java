@@ -96,11 +96,10 @@ public final class Codecs {
         } else if (type.isSealed() && type.isInterface()) {
             return nullable(sealed(type));
         } else if (type.getTypeParameters().length != arguments.length) {
-            throw new UnfitException(
-                    type.getSimpleName() + " is a raw type: declare it with its type arguments");
+            throw new UnfitException(type.getSimpleName() + " is a raw type: declare it with its type arguments");
         } else if (type == Optional.class) {
             return nullable(optional(codec(arguments[0])));
-        } else if (Collection.class.isAssignableFrom(type)) {
+        } else if (Collection.class.isAssignableFrom(type) && arguments.length == 1) {
             return nullable(collection(type, arguments));
         } else if (Map.class.isAssignableFrom(type)) {
             return nullable(map(type, arguments));

@@ -181,10 +181,14 @@ class CodecsTest {
 
     private record Zoned(ZonedDateTime time) {}
 
+    private interface Names extends List<String> {}
+
+    private record Derived(Names names) {}
+
     private record Wild(Set<? extends String> set) {}
 
     @ParameterizedTest
-    @ValueSource(classes = {Node.class, Hashed.class, Raw.class, Keys.class, Zoned.class, Wild.class})
+    @ValueSource(classes = {Node.class, Hashed.class, Raw.class, Keys.class, Zoned.class, Wild.class, Derived.class})
     void typesThatCannotBeWrittenEquallyAreRefused(Class<?> type) {
         String component = type.getRecordComponents()[0].getName();
         assertThatThrownBy(() -> Codecs.of(type))
