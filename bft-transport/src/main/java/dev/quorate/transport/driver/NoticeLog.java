@@ -120,7 +120,7 @@ final class NoticeLog implements Consumer<Notice> {
                     Level.ERROR,
                     notice,
                     "diverged at " + diverged.sequenceNumber() + ": its state is " + diverged.own()
-                            + ", but a quorum vouches for " + diverged.stable()
+                            + ", but a quorum, or this replica before a restart, had " + diverged.stable()
                             + ". Either the service is not deterministic, or this machine is faulty. The replica fetches"
                             + " the right state, and then votes again");
         } else if (notice instanceof Notice.RejoinExecuted rejoin) {
