@@ -103,9 +103,11 @@ class UnreachedClientTest {
         }
         try (BftClient client = BftClient.connect(config, cluster.client(0))) {
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
-            await().forever().until(() -> replicas.stream()
-                    .map(Replica::status)
-                    .allMatch(status -> status.connectedReplicas().size() == 3 && status.connectedClients() == 1));
+            await().forever()
+                    .until(() -> replicas.stream()
+                            .map(Replica::status)
+                            .allMatch(status ->
+                                    status.connectedReplicas().size() == 3 && status.connectedClients() == 1));
             links.forEach(SilentLink::cut);
             // Unlike join(), get() lets the timeout of the test interrupt it.
             assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(2);
