@@ -11,7 +11,9 @@ import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigVerifier;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Kills processes in the middle of what they do. */
 class KillTest {
     private static final int LIVES = 5;
+    private static final int RECORD_BYTES = 64;
 
     @TempDir
     private Path folder;
@@ -54,6 +57,27 @@ class KillTest {
                 assertThat(received).isGreaterThanOrEqualTo(killAt);
             }
         }
+    }
+
+    /** Chance rarely finds the instant between the two copies of a record. The next start logs the repair. */
+    @Test
+    void aUsigThatIsKilledBetweenTwoCopiesRepairsTheSecondAndServes() throws Exception {
+        UsigContext context = new UsigContext(folder.resolve("usig"));
+        provider.init(context, 0);
+        Path state = context.directory().resolve("usig.state");
+        byte[] before = Files.readAllBytes(state);
+        try (Usig usig = provider.openInner(context.directory())) {
+            usig.createUi(CountingClient.message(1));
+        }
+        byte[] after = Files.readAllBytes(state);
+        int second = Arrays.mismatch(before, after) + RECORD_BYTES;
+        System.arraycopy(before, second, after, second, after.length - second);
+        Files.write(state, after);
+
+        UsigProcess process = UsigProcess.serve(context.directory());
+
+        assertThat(process.firstLine()).contains("at counter 1 listens on");
+        assertThat(process.terminate()).isZero();
     }
 
     private static long createUntilKilled(Usig usig, UsigProcess process, long killAt) throws Exception {
