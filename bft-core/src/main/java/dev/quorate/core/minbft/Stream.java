@@ -272,7 +272,7 @@ final class Stream {
         } else if (!counts) {
             return room.hasRoomForBallast(said);
         }
-        // A batch that is proposed again has passed this check before.
+        // The primary has no choice about what it proposes again.
         return !(said.message() instanceof MinPrepare prepare)
                 || !prepare.sequenceNumber().isAfter(beginning.orElseThrow().high())
                 || room.hasRoomFor(prepare);
