@@ -49,6 +49,12 @@ final class SimulationTest {
         Simulation.ofRegisters().protocol(Protocol.MINBFT).run(seed).requireHolds();
     }
 
+    /** They once forgot messages that the next epoch needed, as if their stores were of an earlier release. */
+    @Test
+    void allRestartBetweenTwoEndsOfEpochs() {
+        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(40795).requireHolds();
+    }
+
     @Test
     void whatIsLeftOutDoesNotHappen() {
         long seed = 5;

@@ -265,7 +265,8 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         parts.execution.starts(parts.window.low()).filter(starts -> hasState).ifPresent(starts -> {
             boolean areFirst = starts.after().equals(config.epoch().begin());
             streams.startFrom(starts, areFirst);
-            if (areFirst && EarlierRelease.lacksStarts(records, starts)) {
+            // Earlier releases had no later epochs. There, a gap before a PAST would look like a lost start.
+            if (areFirst && config.epoch().isFirst() && EarlierRelease.lacksStarts(records, starts)) {
                 StableCertificate stable = checkpoints.certificate();
                 streams.startFrom(parts.execution.startsWith(stable), false);
             }
