@@ -168,14 +168,14 @@ public final class Execution {
         NavigableMap<Integer, Result> answered = new TreeMap<>();
         List<Operation> operations = new ArrayList<>();
         AgreedValues agreed = agree(batch.values());
-        batch.rejoin().ifPresent(rejoin -> rejoins.execute(rejoin, at));
+        batch.rejoin().ifPresent(rejoin -> rejoins.execute(rejoin, starts.earliestEnd(at)));
         batch.marks().ifPresent(starts::execute);
         for (Request request : batch.requests()) {
             RequestId id = request.id();
             switch (sessions.schedule(id, at)) {
                 case EXECUTE -> {
                     if (request.change()) {
-                        answered.put(requests.size(), epochEnd.execute(request.operation(), at));
+                        answered.put(requests.size(), epochEnd.execute(request.operation(), starts.earliestEnd(at)));
                     } else {
                         operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size()));
                     }

@@ -1,6 +1,7 @@
 package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
@@ -141,6 +142,19 @@ public final class StreamStarts {
         return signers.stream()
                 .filter(signer -> of.value() < signer.streams().size())
                 .map(signer -> signer.streams().get(of.value()));
+    }
+
+    /**
+     * The first position from {@code at} on at which the epoch may end. The next one takes over the starts. Earlier releases ordered
+     * none, and kept only two windows of messages: after an upgrade, the end has to wait for the position that orders the first ones.
+     */
+    SequenceNumber earliestEnd(SequenceNumber at) {
+        long window = config.limits().get(Limit.WINDOW);
+        boolean areMissing = config.usig().isPresent()
+                && config.epoch().isFirst()
+                && at.value() > 2 * window
+                && current.after().equals(SequenceNumber.ZERO);
+        return areMissing ? at.plus(window - (at.value() - 1) % window) : at;
     }
 
     // --- as part of a state
