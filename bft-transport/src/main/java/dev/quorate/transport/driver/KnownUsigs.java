@@ -22,6 +22,12 @@ import org.slf4j.LoggerFactory;
 final class KnownUsigs implements UiVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(KnownUsigs.class);
 
+    /**
+     * How far one REJOIN may raise the epoch of a USIG. Epochs are finite: a replica that jumped to the last one while it
+     * was compromised could never rejoin. A correct replica skips one for each restart during its rejoin.
+     */
+    private static final int LONGEST_STEP = 1 << 12;
+
     /** For each replica, by the epochs of its USIGs. */
     private final List<Map<Long, UsigVerifier>> verifiers = new ArrayList<>();
 
@@ -83,6 +89,7 @@ final class KnownUsigs implements UiVerifier {
     @Override
     public boolean mayRejoinWith(ReplicaId replica, UsigIdentity usig) {
         UsigIdentity before = usigs.identity(replica);
-        return usig.epoch() <= before.epoch() || provider.mayFollow(context, before, usig);
+        long step = usig.epoch() - before.epoch();
+        return step <= 0 || (step <= LONGEST_STEP && provider.mayFollow(context, before, usig));
     }
 }

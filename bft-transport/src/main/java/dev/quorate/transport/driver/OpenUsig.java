@@ -191,8 +191,8 @@ public final class OpenUsig implements AutoCloseable {
         use(provider.open(context, Optional.of(start)), Optional.empty());
         if (!all.mayRejoinWith(self, own.identity())) {
             LOG.warn(
-                    "{} cannot rejoin by itself, because its USIG was lost. An administrator has to name the new one"
-                            + " in a change of the configuration",
+                    "{} cannot rejoin by itself, because its USIG was lost or renewed too often. An administrator has to"
+                            + " name the new one in a change of the configuration",
                     self);
         }
         return own.identity();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
@@ -48,6 +49,14 @@ class KnownUsigsTest {
         assertThat(known.mayRejoinWith(ONE, successor)).isTrue();
         assertThat(known.mayRejoinWith(OTHER, successor)).isFalse();
         assertThat(known.mayRejoinWith(ONE, provider.init(context("self-made"), 1)))
+                .isFalse();
+    }
+
+    @Test
+    void c6OneRejoinCannotUseUpTheEpochsOfAUsig() throws IOException {
+        KnownUsigs known = known(configured);
+        assertThat(known.mayRejoinWith(ONE, provider.renew(context("0"), 1000))).isTrue();
+        assertThat(known.mayRejoinWith(ONE, provider.renew(context("0"), UniqueIdentifier.MAX_EPOCH)))
                 .isFalse();
     }
 
