@@ -5,6 +5,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
@@ -16,10 +17,12 @@ import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.usig.Usig;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The configuration of a cluster on this machine's loopback address, with all of its keys. */
 public final class LocalCluster {
@@ -71,6 +74,20 @@ public final class LocalCluster {
                 limits,
                 fastReads);
         return new LocalCluster(config, replicaKeys, clientKeys);
+    }
+
+    /** The cluster that was made in a folder. */
+    public static LocalCluster in(ClusterFolder folder) throws IOException {
+        ClusterConfig config = folder.config();
+        List<Identity> replicas = new ArrayList<>();
+        for (int id = 0; id < config.n(); id++) {
+            replicas.add(folder.replicaIdentity(config, id));
+        }
+        List<Identity> clients = new ArrayList<>();
+        for (int id = 0; id < config.clients().size(); id++) {
+            clients.add(folder.clientIdentity(config, id));
+        }
+        return new LocalCluster(config, replicas, clients);
     }
 
     /** The same members and keys under another cluster id. */
@@ -139,16 +156,20 @@ public final class LocalCluster {
     }
 
     public Sealer replicaSealer(int id) {
-        return sealer(id, replica(id));
+        return replicaSealer(id, Optional.empty());
+    }
+
+    public Sealer replicaSealer(int id, Optional<Usig> usig) {
+        return sealer(id, replica(id), usig);
     }
 
     public Sealer clientSealer(int id) {
-        return sealer(id, client(id));
+        return sealer(id, client(id), Optional.empty());
     }
 
-    private Sealer sealer(int id, Identity identity) {
+    private Sealer sealer(int id, Identity identity, Optional<Usig> usig) {
         try {
-            return new Sealer(config.clusterId(), 0, id, SCHEME.signer(identity.key()));
+            return new Sealer(config.clusterId(), 0, id, SCHEME.signer(identity.key()), usig);
         } catch (InvalidKeyException e) {
             throw new AssertionError(e);
         }

@@ -5,18 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -24,28 +30,33 @@ import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.KeyFiles;
+import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * With the default limits a heap of 512 MiB is enough, whatever a client or the primary sends. What these used to make a
- * replica hold was bounded in number only: 3 GiB of one client's requests, and 512 MiB of results for each batch.
- */
+/** With the default limits, a heap of 512 MiB outlasts floods of which each is larger than it. */
 @Timeout(300)
 class SmallHeapTest {
     private static final int REQUESTS = 64;
-    private static final int PROPOSALS = 8;
+    private static final int PROPOSALS = 200;
+    private static final int SESSIONS = 9;
     /** Requests with the largest results: with 1 MiB each takes up two regions of the heap, which is more than that has. */
     private static final int LARGE_RESULTS = 5 * REQUESTS;
     /** As many as a client may have, but for one. */
@@ -59,47 +70,42 @@ class SmallHeapTest {
 
     private final Bytes operation = Bytes.wrap(new byte[Limit.MAX_OPERATION_BYTES.defaultValue()]);
 
-    @Test
+    private final List<AutoCloseable> open = new ArrayList<>();
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable closeable : open) {
+            closeable.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PBFT, 4", "MINBFT, 3"})
     @DisplayName("X4 a client and a primary that send all they can do not fill the memory of a replica")
-    void x4NobodyFillsTheMemory() throws Exception {
-        // The other limits are the defaults.
-        LocalCluster cluster = LocalCluster.of(4, 3, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000));
-        List<TestPeer> connections = new ArrayList<>();
-        Process small = start(cluster, SMALL.value());
-        try {
-            floodWithProposals(cluster);
-            try (TestPeer hostile = TestPeer.member(cluster, cluster.port(SMALL.value()), cluster.client(1), 1)) {
-                floodWithRequests(cluster, hostile);
-                // With replica 0 gone, nothing is ordered without the one with the small heap.
-                try (Replica third = cluster.builder(2).service(new Generous()).start();
-                        Replica fourth =
-                                cluster.builder(3).service(new Generous()).start();
-                        TestPeer greedy = TestPeer.member(
-                                cluster, cluster.port(SMALL.value()), cluster.client(GREEDY.value()), 1);
-                        BftClient honest = cluster.connect(0)) {
-                    connectOften(cluster, connections);
-                    assertThat(largeResults(honest)).isZero();
-                    askForLargeResults(cluster, greedy);
-                    while (small.isAlive() && largeResults(honest) < LARGE_RESULTS) {
-                        // They are being executed, and others get their answers meanwhile.
-                    }
-                    assertThat(third.isRunning() && fourth.isRunning()).isTrue();
-                }
+    void x4NobodyFillsTheMemory(Protocol protocol, int replicas) throws Exception {
+        LocalCluster cluster = create(protocol, replicas);
+        Process small = start(SMALL.value());
+        floodWithProposals(cluster);
+        floodWithRequests(cluster, connect(cluster, cluster.client(1), 1));
+        // With replica 0 gone, nothing is ordered without the one with the small heap.
+        for (int id = 2; id < replicas; id++) {
+            open.add(SmallReplica.start(new ClusterFolder(folder), id));
+        }
+        try (BftClient honest = cluster.connect(0)) {
+            connectOften(cluster);
+            assertThat(largeResults(honest)).isZero();
+            askForLargeResults(cluster, connect(cluster, cluster.client(GREEDY.value()), 1));
+            while (largeResults(honest) < LARGE_RESULTS) {
+                assertThat(small.isAlive()).isTrue();
             }
-            assertThat(small.isAlive()).isTrue();
-        } finally {
-            for (TestPeer connection : connections) {
-                connection.close();
-            }
-            small.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
         }
     }
 
     /** Each state has other results than the one before, and the requests fill the window and the history. */
     @Test
     void x4AClientThatReplacesAllResultsBetweenCheckpointsDoesNotFillTheMemory() throws Exception {
-        LocalCluster cluster = LocalCluster.of(1, 3, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000));
-        Process small = start(cluster, 0);
+        LocalCluster cluster = create(Protocol.PBFT, 1);
+        Process small = start(0);
         try (TestPeer greedy = TestPeer.member(cluster, cluster.port(0), cluster.client(GREEDY.value()), 1);
                 BftClient honest = cluster.connect(0)) {
             Sealer sealer = cluster.clientSealer(GREEDY.value());
@@ -126,8 +132,6 @@ class SmallHeapTest {
             while (largeResults(honest) == asked.size()) {
                 assertThat(small.isAlive()).isTrue();
             }
-        } finally {
-            small.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
         }
     }
 
@@ -136,10 +140,9 @@ class SmallHeapTest {
     }
 
     /** The largest requests over as many connections as there may be, of each only a part. */
-    private void connectOften(LocalCluster cluster, List<TestPeer> connections) throws IOException {
+    private void connectOften(LocalCluster cluster) throws IOException {
         for (int i = 0; i < CONNECTIONS; i++) {
-            TestPeer connection = TestPeer.member(cluster, cluster.port(SMALL.value()), cluster.client(1), 2 + i);
-            connections.add(connection);
+            TestPeer connection = connect(cluster, cluster.client(1), 2 + i);
             connection.sendLength(operation.length());
             connection.sendRaw(new byte[operation.length() / 4]);
         }
@@ -157,36 +160,64 @@ class SmallHeapTest {
 
     /** Requests without the first of their session, so that nothing can be done with them. */
     private void floodWithRequests(LocalCluster cluster, TestPeer client) throws IOException {
-        for (long number = 2; number <= REQUESTS / 2; number++) {
-            client.send(request(cluster, 1, number).frame());
+        for (long session = 1; session <= SESSIONS; session++) {
+            for (Verified<Request> request : requests(cluster, session, 2, REQUESTS)) {
+                client.send(request.frame());
+            }
         }
     }
 
     /** The largest batches that there may be, one after the other. */
     private void floodWithProposals(LocalCluster cluster) throws IOException {
-        List<Verified<Request>> requests = new ArrayList<>();
-        for (long number = 1; number <= 3; number++) {
-            requests.add(request(cluster, 1, number));
-        }
+        List<Verified<Request>> requests = requests(cluster, 1, 1, 3);
         Batch batch = Batches.of(requests, System.currentTimeMillis(), Bytes.EMPTY, Bytes.EMPTY);
-        try (TestPeer primary = TestPeer.member(cluster, cluster.port(SMALL.value()), cluster.replica(0), 0)) {
-            for (long at = 1; at <= PROPOSALS; at++) {
-                PrePrepare proposal = new PrePrepare(
-                        new ReplicaId(0), View.ZERO, new SequenceNumber(at), batch.digest(), Optional.of(batch));
-                primary.send(cluster.replicaSealer(0).seal(proposal).frame());
+        Optional<Usig> usig = usigOfPrimary(cluster.config());
+        usig.ifPresent(open::add);
+        Sealer sealer = cluster.replicaSealer(0, usig);
+        ReplicaId id = new ReplicaId(0);
+        try (TestPeer primary = connect(cluster, cluster.replica(0), 0)) {
+            for (SequenceNumber at = new SequenceNumber(1); at.value() <= PROPOSALS; at = at.next()) {
+                Message proposal = usig.isPresent()
+                        ? new MinPrepare(id, View.ZERO, at, batch.digest(), 0, Optional.of(batch))
+                        : new PrePrepare(id, View.ZERO, at, batch.digest(), Optional.of(batch));
+                primary.send(sealer.seal(proposal).frame());
             }
         }
     }
 
-    private Verified<Request> request(LocalCluster cluster, long session, long number) {
-        return cluster.clientSealer(1).seal(new Request(new RequestId(new ClientId(1), session, number), operation));
+    private Optional<Usig> usigOfPrimary(ClusterConfig config) throws IOException {
+        if (config.usig().isEmpty()) {
+            return Optional.empty();
+        }
+        UsigConfig usig = config.usig().get();
+        UsigContext context = new UsigContext(new ClusterFolder(folder).usigDirectory(0), usig.settings());
+        return Optional.of(UsigProvider.named(usig.provider()).open(context, Optional.of(new KnownCounter(0, 0))));
     }
 
-    private Process start(LocalCluster cluster, int id) throws IOException {
-        Path config = Files.writeString(
-                folder.resolve("cluster.yaml"), cluster.config().toYaml());
-        Path key = folder.resolve("replica.key");
-        KeyFiles.write(key, cluster.replica(id).key());
+    private TestPeer connect(LocalCluster cluster, Identity member, long session) throws IOException {
+        TestPeer peer = TestPeer.member(cluster, cluster.port(SMALL.value()), member, session);
+        open.add(peer);
+        return peer;
+    }
+
+    private List<Verified<Request>> requests(LocalCluster cluster, long session, long first, long last) {
+        List<Request> requests = LongStream.rangeClosed(first, last)
+                .mapToObj(number -> new Request(new RequestId(new ClientId(1), session, number), operation))
+                .toList();
+        return cluster.clientSealer(1).sealAll(requests);
+    }
+
+    private LocalCluster create(Protocol protocol, int replicas) throws IOException {
+        List<String> addresses = new ArrayList<>();
+        for (int id = 0; id < replicas; id++) {
+            addresses.add("127.0.0.1:" + TestPorts.next());
+        }
+        Limits patient = Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000);
+        Choices choices = new Choices(protocol, patient, false, "ed25519", Map.of("counter", "volatile"));
+        return LocalCluster.in(ClusterFolder.create(folder, choices, addresses, 3));
+    }
+
+    private Process start(int id) throws IOException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx512m",
@@ -194,10 +225,11 @@ class SmallHeapTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         SmallReplica.class.getName(),
-                        config.toString(),
-                        key.toString())
+                        folder.toString(),
+                        Integer.toString(id))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
+        open.add(() -> process.destroyForcibly().waitFor(10, TimeUnit.SECONDS));
         // What else it prints is its log.
         assertThat(process.inputReader().lines().anyMatch(("replica " + id + " has started")::equals))
                 .isTrue();
@@ -236,12 +268,18 @@ class SmallHeapTest {
     static final class SmallReplica {
         private SmallReplica() {}
 
-        public static void main(String[] args) throws IOException {
-            try (Replica replica = Replica.builder()
-                    .cluster(ClusterConfig.load(Path.of(args[0])))
-                    .identity(Identity.load(Path.of(args[1])))
+        static Replica start(ClusterFolder folder, int id) throws IOException {
+            ClusterConfig config = folder.config();
+            return Replica.builder()
+                    .cluster(config)
+                    .identity(folder.replicaIdentity(config, id))
+                    .usig(folder.usigDirectory(id))
                     .service(new Generous())
-                    .start()) {
+                    .start();
+        }
+
+        public static void main(String[] args) throws IOException {
+            try (Replica replica = start(new ClusterFolder(Path.of(args[0])), Integer.parseInt(args[1]))) {
                 System.out.println(replica.id() + " has started");
                 while (System.in.read() >= 0) {
                     // Until it ends.
