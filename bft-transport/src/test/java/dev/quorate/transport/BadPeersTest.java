@@ -167,6 +167,16 @@ class BadPeersTest {
     }
 
     @Test
+    void x1HalfAHandshakeThenFinIsNotMalformed() throws IOException {
+        try (TestPeer peer = TestPeer.plain(port())) {
+            byte[] startOfClientHello = {0x16, 3, 1, 0, 100, 1};
+            peer.sendRaw(startOfClientHello);
+        }
+        assertUndisturbed();
+        assertThat(rejections(replica, RejectionReason.MALFORMED)).isZero();
+    }
+
+    @Test
     @DisplayName("X1 Garbage instead of TLS")
     void x1GarbageInsteadOfTls() throws IOException {
         try (TestPeer peer = TestPeer.plain(port())) {

@@ -52,6 +52,21 @@ class UnreachedClientTest {
                 config.clusterId(), config.protocol(), config.signatureScheme(), replicas, clients, limits);
     }
 
+    @Test
+    void anEvictedClientSaysSoAndGoesOnWithANewSession() throws IOException {
+        LocalCluster cluster = started(Limits.defaults().with(Limit.SESSIONS_PER_CLIENT, 1));
+        try (BftClient evicted = cluster.connect(0)) {
+            evicted.invoke(Counter.add(1)).join();
+            try (BftClient other = cluster.connect(0)) {
+                other.invoke(Counter.add(1)).join();
+            }
+            assertThatThrownBy(() -> evicted.invoke(Counter.add(1)).join())
+                    .hasCauseInstanceOf(InvocationException.class)
+                    .hasMessageContaining("sessionsPerClient");
+            assertThat(Counter.sum(evicted.invoke(Counter.add(1)).join())).isEqualTo(3);
+        }
+    }
+
     /**
      * A firewall forgets the connections of an idle client, and drops what comes over them. Nobody is told, and nothing helps
      * but to dial again.

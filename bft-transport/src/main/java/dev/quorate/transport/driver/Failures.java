@@ -58,7 +58,9 @@ final class Failures {
             case REFUSED -> "the service refused the operation";
             case SERVICE_FAILED -> "the service threw an exception; the replicas' logs have it";
             case RESULT_TOO_LARGE -> "executed, but its result exceeds the limit maxResultBytes";
-            case SESSION_EVICTED -> "the cluster does not know this client's session any more: connect anew";
+            case SESSION_EVICTED ->
+                "the cluster has evicted this session, because too many others use the same key."
+                        + " The client goes on with a new one: give programs keys of their own, or raise sessionsPerClient";
             case NUMBER_TOO_OLD -> "executed so long ago that the reply is not kept any more";
             case TIMEOUT -> "not enough replicas answered in time; it may have been executed, or may yet be";
             case CLOSED -> "the client has been closed";
