@@ -34,6 +34,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A change of the configuration at position 1 of a cluster with checkpoints after every K = 2 batches. */
@@ -81,6 +82,36 @@ class EpochEndTest {
                 .broadcasts(prepare(1, 0, 1, batch))
                 .nothingElse();
         Steps.predicting(0).on(change(1)).persists(prePrepare(0, 1, batch)).broadcasts(prePrepare(0, 1, batch));
+    }
+
+    /** Here K = 64. The primary is so busy that it would keep only one proposal with requests open. */
+    @Test
+    void requestsDoNotWaitForTheNullBatchesThatLeadToTheEnd() {
+        Steps primary = Steps.withFastReads(0, Limits.defaults());
+        Batch quick = proposals(primary.on(primary.request(1, 1, "quick"))).get(0);
+        commitAtPrimary(primary, 1, quick).whatever();
+        Batch slow = proposals(primary.on(change(1))).get(0);
+        List<Batch> fill = proposals(commitAtPrimary(primary.clock(500), 2, slow));
+        assertThat(fill).hasSize(Limit.PIPELINE_DEPTH.defaultValue());
+
+        Verified<Request> late = primary.request(2, 1, "late");
+        commitAtPrimary(primary.on(late), 3, fill.get(0)).whatever();
+
+        assertThat(proposals(primary.drained())).flatMap(Batch::requests).containsExactly(late.message());
+    }
+
+    private static Steps commitAtPrimary(Steps primary, long at, Batch batch) {
+        primary.on(prepare(1, 0, at, batch)).on(prepare(2, 0, at, batch)).whatever();
+        return primary.on(commit(1, 0, at, batch)).on(commit(2, 0, at, batch));
+    }
+
+    private static List<Batch> proposals(Steps primary) {
+        return primary.effects().stream()
+                .flatMap(effect -> effect instanceof Effect.Broadcast broadcast
+                                && broadcast.message().message() instanceof PrePrepare proposal
+                        ? proposal.batch().stream()
+                        : Stream.empty())
+                .toList();
     }
 
     @Test

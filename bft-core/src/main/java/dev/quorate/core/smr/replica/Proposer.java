@@ -115,7 +115,10 @@ public final class Proposer {
             lastRejoin = rejoin;
             propose(Batches.of(rejoin.get()));
         }
-        while (asked == null && parts.pool.hasReady() && (hasRoom() ? mayPropose() : mayFill())) {
+        // On the way to the epoch's end, requests take the positions that null batches would get.
+        boolean hurries =
+                parts.epochEnd.needsMoreThan(lastProposed) && (!hasFilled || !parts.epochEnd.isFarFrom(lastProposed));
+        while (asked == null && parts.pool.hasReady() && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
             if (proposeFixed()) {
                 continue;
             }
@@ -133,8 +136,7 @@ public final class Proposer {
                 propose(requests, Bytes.EMPTY);
             }
         }
-        boolean mayHurry = !hasFilled || !parts.epochEnd.isFarFrom(lastProposed);
-        while (asked == null && mayHurry && parts.epochEnd.needsMoreThan(lastProposed) && mayFill()) {
+        while (asked == null && hurries && parts.epochEnd.needsMoreThan(lastProposed) && mayFill()) {
             hasFilled = true;
             fill();
         }
