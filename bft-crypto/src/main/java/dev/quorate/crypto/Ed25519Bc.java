@@ -1,7 +1,10 @@
 package dev.quorate.crypto;
 
 import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
@@ -12,6 +15,10 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 final class Ed25519Bc implements SignatureScheme {
     static final String NAME = "ed25519-bc";
     static final Ed25519Bc INSTANCE = new Ed25519Bc();
+
+    private final KeyCache<SignatureVerifier> verifiers = new KeyCache<>();
+    /** Weak, so that no secret outlives the private key that it comes from. */
+    private final Map<PrivateKey, KeyCache<SharedKey>> shared = Collections.synchronizedMap(new WeakHashMap<>());
 
     private Ed25519Bc() {}
 
@@ -66,6 +73,10 @@ final class Ed25519Bc implements SignatureScheme {
 
     @Override
     public SignatureVerifier verifier(PublicKey key) throws InvalidKeyException {
+        return verifiers.get(key, Ed25519Bc::newVerifier);
+    }
+
+    private static SignatureVerifier newVerifier(PublicKey key) throws InvalidKeyException {
         requireScheme(key.scheme());
         byte[] encoded = key.encoded().toArray();
         Ed25519.PublicPoint point =
@@ -91,7 +102,8 @@ final class Ed25519Bc implements SignatureScheme {
     @Override
     public Optional<SharedKey> sharedKey(PrivateKey own, PublicKey other) throws InvalidKeyException {
         verifier(other);
-        return Optional.of(Ed25519Agreement.sharedKey(own, publicKey(own), other));
+        KeyCache<SharedKey> known = shared.computeIfAbsent(own, key -> new KeyCache<>());
+        return Optional.of(known.get(other, key -> Ed25519Agreement.sharedKey(own, publicKey(own), key)));
     }
 
     private static void requireScheme(String scheme) throws InvalidKeyException {
