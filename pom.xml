@@ -296,7 +296,9 @@
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.self="override"/>
+                <compilerArgs combine.self="override">
+                  <arg>-XDstringConcat=inline</arg>
+                </compilerArgs>
                 <annotationProcessorPaths combine.self="override"/>
                 <proc>none</proc>
                 <showWarnings>false</showWarnings>
@@ -417,6 +419,8 @@
             <showWarnings>true</showWarnings>
             <fork>false</fork>
             <compilerArgs>
+              <!-- Otherwise Java generates classes when it first joins strings: while clients wait for a new view or epoch. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xlint:all,-processing,-serial,-options</arg>
