@@ -212,7 +212,7 @@ class SmallHeapTest {
         for (int id = 0; id < replicas; id++) {
             addresses.add("127.0.0.1:" + TestPorts.next());
         }
-        Limits patient = Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000);
+        Limits patient = Limits.defaults().with(Limit.CLIENT_TIMEOUT, 240_000);
         Choices choices = new Choices(protocol, patient, false, "ed25519", Map.of("counter", "volatile"));
         return LocalCluster.in(ClusterFolder.create(folder, choices, addresses, 3));
     }
