@@ -229,10 +229,14 @@ class SmallHeapTest {
                         Integer.toString(id))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        open.add(() -> process.destroyForcibly().waitFor(10, TimeUnit.SECONDS));
+        open.add(() -> {
+            process.toHandle().destroyForcibly(); // Leaves its output open for the thread that reads it.
+            process.waitFor(10, TimeUnit.SECONDS);
+        });
         // What else it prints is its log.
         assertThat(process.inputReader().lines().anyMatch(("replica " + id + " has started")::equals))
                 .isTrue();
+        new Thread(() -> process.inputReader().lines().forEach(System.out::println)).start();
         return process;
     }
 
