@@ -17,7 +17,7 @@ final class Ed25519Bc implements SignatureScheme {
     static final Ed25519Bc INSTANCE = new Ed25519Bc();
 
     private final KeyCache<SignatureVerifier> verifiers = new KeyCache<>();
-    /** Weak, so that no secret outlives the private key that it comes from. */
+    /** Weak: once a private key is collected, the next use of this map drops its secrets. */
     private final Map<PrivateKey, KeyCache<SharedKey>> shared = Collections.synchronizedMap(new WeakHashMap<>());
 
     private Ed25519Bc() {}

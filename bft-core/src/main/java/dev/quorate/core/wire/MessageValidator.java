@@ -278,8 +278,8 @@ public final class MessageValidator {
         if (!rejoin.usig().isEmpty() && !usigs.mayRejoinWith(rejoin.replica(), UsigIdentity.decode(rejoin.usig()))) {
             throw new RejectedException(
                     RejectionReason.BAD_CERTIFICATE,
-                    "REJOIN with a USIG that its last one does not vouch for: if that is lost, an administrator has to"
-                            + " name the new one in a change of the configuration");
+                    "REJOIN with a USIG that its last one does not vouch for, or that is too many epochs ahead: an"
+                            + " administrator has to name the new one in a change of the configuration");
         }
     }
 

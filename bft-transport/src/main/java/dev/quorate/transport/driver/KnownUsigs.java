@@ -24,9 +24,9 @@ final class KnownUsigs implements UiVerifier {
 
     /**
      * How far one REJOIN may raise the epoch of a USIG. Epochs are finite: a replica that jumped to the last one while it
-     * was compromised could never rejoin. A correct replica skips one for each restart during its rejoin.
+     * was compromised could never rejoin. A correct replica skips one or two for each start that fails.
      */
-    private static final int LONGEST_STEP = 1 << 12;
+    static final int LONGEST_STEP = 1 << 16;
 
     /** For each replica, by the epochs of its USIGs. */
     private final List<Map<Long, UsigVerifier>> verifiers = new ArrayList<>();

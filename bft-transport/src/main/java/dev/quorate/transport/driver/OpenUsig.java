@@ -40,9 +40,6 @@ public final class OpenUsig implements AutoCloseable {
     /** Confirming may cost a round trip to a device, so it is done for this many counters at once. */
     private static final int CONFIRM_AT_ONCE = 64;
 
-    /** How many epochs the USIG's directory may be ahead of the last one known to a replica that lost its memory. */
-    private static final int EPOCHS_AHEAD = 1 << 16;
-
     private ReplicaId self;
     private final UsigProvider provider;
     private final UsigContext context;
@@ -204,7 +201,7 @@ public final class OpenUsig implements AutoCloseable {
                 return provider.renew(context, epoch);
             } catch (IllegalArgumentException e) {
                 // The USIG's directory may hold a higher epoch than this replica remembers.
-                if (epoch >= least + EPOCHS_AHEAD) {
+                if (epoch >= least + KnownUsigs.LONGEST_STEP) {
                     throw new IOException("the USIG does not begin a new epoch: " + e.getMessage(), e);
                 }
             }
