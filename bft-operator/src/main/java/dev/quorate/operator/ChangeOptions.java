@@ -9,6 +9,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaInfo;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.quorum.QuorumSystem;
@@ -123,6 +124,7 @@ final class ChangeOptions {
                 ClusterConfig next = draft.change.next();
                 Program.of(spec).requireSuitable(next);
                 say(spec, inForce, next);
+                warnOfAbsent(spec, inForce, answers, next);
                 awaitReady(client, inForce, answers, next, draft.waiting);
                 if (dryRun) {
                     draft.discard();
@@ -158,6 +160,7 @@ final class ChangeOptions {
             ClusterConfig inForce = client.cluster();
             ClusterConfig next = nextOf(signed);
             say(spec, inForce, next);
+            warnOfAbsent(spec, inForce, answers, next);
             Waiting waiting = new Waiting(spec);
             try {
                 awaitReady(client, inForce, answers, next, waiting);
@@ -184,6 +187,22 @@ final class ChangeOptions {
                     .println(
                             "until the others have the state, a replica that leaves counts as faulty; if it works, it is"
                                     + " safer to add its successor first, and then to remove it");
+        }
+    }
+
+    /** Nobody talks to an old key, so its replica cannot learn of the change. It is made anyway: the key may be stolen. */
+    private static void warnOfAbsent(
+            CommandSpec spec, ClusterConfig inForce, Map<ReplicaId, ReplicaStatus> answers, ClusterConfig next) {
+        for (ReplicaInfo replica : inForce.replicas()) {
+            boolean getsKey = next.replicaNumbered(replica.number())
+                    .filter(then -> !then.key().equals(replica.key()))
+                    .isPresent();
+            if (getsKey && !answers.containsKey(replica.id())) {
+                spec.commandLine()
+                        .getOut()
+                        .println("replica " + replica.number()
+                                + " does not answer, and may miss its new key: restart it with the new cluster.yaml");
+            }
         }
     }
 

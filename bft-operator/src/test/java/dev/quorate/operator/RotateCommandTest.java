@@ -41,6 +41,24 @@ class RotateCommandTest {
         }
     }
 
+    @Test
+    void aReplicaThatIsAwayIsNamedAndComesBackWithTheNewConfiguration() throws Exception {
+        try (RunningCluster cluster = RunningCluster.create(temporary.resolve("cluster"), 1)) {
+            for (int id = 0; id < 3; id++) {
+                cluster.start(id);
+            }
+            String path = cluster.folder().path().toString();
+
+            assertThat(cluster.run("keys", "rotate", path, "replica-3")).isZero();
+
+            assertThat(cluster.out().toString()).contains("replica 3 does not answer");
+            cluster.start(3);
+            while (cluster.replicas().get(3).status().connectedReplicas().size() < 3) {
+                Thread.sleep(20);
+            }
+        }
+    }
+
     /** Else they would have to sign one change after the other. */
     @Test
     void whereOthersHaveToSignAllGetTheirKeysAtOnce() throws Exception {

@@ -8,7 +8,10 @@ public enum Verdict {
     UNKNOWN_KEY(1, "it does not know this key: the key has to be in the cluster configuration of every replica"),
     TOO_MANY_CONNECTIONS(2, "it has too many connections already"),
     OTHER(3, "its log says why"),
-    REMOVED(4, "it says that this key has been removed from the cluster configuration");
+    REMOVED(
+            4,
+            "it says that this key has been removed from the cluster configuration. If the replica has got a new key"
+                    + " and stays unconnected, restart it with the current cluster.yaml");
 
     private final int code;
     private final String meaning;

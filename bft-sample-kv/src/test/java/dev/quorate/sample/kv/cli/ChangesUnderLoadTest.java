@@ -128,6 +128,7 @@ class ChangesUnderLoadTest {
 
     /** Waits until all members take part, and have what is stable. */
     private void awaitAll() throws InterruptedException {
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (true) {
             Collection<ReplicaStatus> answers = StatusProbe.ask(
                             writers.client(0).bft(), Duration.ofMillis(500))
@@ -143,6 +144,9 @@ class ChangesUnderLoadTest {
                                     && each.executed().compareTo(stable) >= 0)) {
                 return;
             }
+            assertThat(deadline - System.nanoTime())
+                    .as("not all of %s take part: %s", members, answers)
+                    .isPositive();
             Thread.sleep(20);
         }
     }
