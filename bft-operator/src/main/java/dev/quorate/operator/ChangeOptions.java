@@ -190,7 +190,7 @@ final class ChangeOptions {
         }
     }
 
-    /** Nobody talks to an old key, so its replica cannot learn of the change. It is made anyway: the key may be stolen. */
+    /** Peers forget an old key when they restart, and then cannot tell its replica of the change. */
     private static void warnOfAbsent(
             CommandSpec spec, ClusterConfig inForce, Map<ReplicaId, ReplicaStatus> answers, ClusterConfig next) {
         for (ReplicaInfo replica : inForce.replicas()) {
@@ -200,8 +200,9 @@ final class ChangeOptions {
             if (getsKey && !answers.containsKey(replica.id())) {
                 spec.commandLine()
                         .getOut()
-                        .println("replica " + replica.number()
-                                + " does not answer, and may miss its new key: restart it with the new cluster.yaml");
+                        .println(
+                                "replica " + replica.number()
+                                        + " does not answer; if it does not come back with its new key, restart it with the new cluster.yaml");
             }
         }
     }

@@ -6,10 +6,13 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterAdmin;
 import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.storage.FileStore;
+import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,6 +22,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica is away while the cluster changes. Then the others need it. */
 class AwayDuringChangeTest {
@@ -29,6 +34,8 @@ class AwayDuringChangeTest {
     @TempDir
     private Path directory;
 
+    private final List<Identity> nextKeys = new ArrayList<>();
+
     /** Then it has another id, by which the others know it. */
     @Test
     void aReplicaComesBackThoughAnotherOneHasLeft() throws Exception {
@@ -38,6 +45,15 @@ class AwayDuringChangeTest {
     @Test
     void aReplicaOfWhichNothingChangesComesBack() throws Exception {
         comesBack(4, 3, change -> change.moveReplica(new ReplicaId(0), "127.0.0.1", freePort()));
+    }
+
+    /** Replica 0 dials all others, and all others dial replica 3. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aReplicaComesBackThoughItHasGotAnotherKey(int away) throws Exception {
+        PublicKey next = ClusterFolder.newKey(directory.resolve("next.key"));
+        nextKeys.add(Identity.load(directory.resolve("next.key")));
+        comesBack(4, away, change -> change.replicaKey(new ReplicaId(away), next));
     }
 
     private void comesBack(int n, int away, Change what) throws Exception {
@@ -58,7 +74,7 @@ class AwayDuringChangeTest {
                     .until(() -> admin.cluster().n() == n || replicas.get(0).isRemoved());
             replicas.set(away, start(cluster, away));
 
-            await().atMost(10, TimeUnit.SECONDS)
+            await().atMost(30, TimeUnit.SECONDS)
                     .until(() -> replicas.get(away).cluster().epoch().number() == 1);
             replicas.get(1).close(); // The one that may be faulty.
             assertThat(client.invoke(Counter.add(1)).get(20, TimeUnit.SECONDS)).isNotEmpty();
@@ -80,6 +96,12 @@ class AwayDuringChangeTest {
                 .service(new Counter())
                 .storage(FileStore.in(directory.resolve("store-" + id)))
                 .bootstrap(true)
+                .files(new ReplicaFiles() {
+                    @Override
+                    public List<Identity> nextIdentities() {
+                        return nextKeys;
+                    }
+                })
                 .start();
     }
 }

@@ -90,8 +90,8 @@ public final class Handovers {
                         .flatMap(envelope -> after(envelope.membershipEpoch()));
     }
 
-    /** Empty for the epoch in force. */
-    private Optional<Ended> after(long epoch) {
+    /** The next step for a member that is still in {@code epoch}; empty for the epoch in force. */
+    public Optional<Ended> after(long epoch) {
         Ended renewal = renewals.get((int) epoch);
         return renewal != null && !Epoch.isBefore(renewal.epoch, epoch)
                 ? Optional.of(renewal)

@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.wire.Peer;
+import dev.quorate.crypto.Bytes;
 import java.util.Optional;
 
 /** Decides which connections may stay. */
@@ -12,6 +13,11 @@ public interface Acceptor {
      * @return who receives; empty if the peer has too many connections already
      */
     Optional<Receiver> opened(Connection connection);
+
+    /** The HANDOVER with which an epoch ended, if it is known. On any thread. */
+    default Optional<Bytes> endOf(long epoch) {
+        return Optional.empty();
+    }
 
     /** The memory that a connection of {@code peer} may take up. Called before {@link #opened}. */
     default Room roomFor(Peer peer) {

@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaInfo;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.transport.channel.TransportLimits.ChannelLimits;
 import io.netty.channel.Channel;
@@ -86,7 +87,7 @@ public record ChannelSetup(
     }
 
     /** The same for the key of a replica that has been removed. */
-    Optional<Peer> formerOwnerOf(Channel channel) {
+    Optional<ReplicaInfo> formerOwnerOf(Channel channel) {
         return certificateOf(channel).flatMap(members::formerOwner);
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaInfo;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.ChannelSecurity.UnknownKeyException;
@@ -26,6 +27,9 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private final Optional<Peer> dialled;
     private final HandshakeOutcome outcome;
     private Optional<Peer> peer = Optional.empty();
+    /** The replica at the other end, if it has shown a key that it had before its present one. */
+    private Optional<Peer> late = Optional.empty();
+
     private boolean secure;
     private boolean ended;
     private ScheduledFuture<?> timeout;
@@ -79,7 +83,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private void identify(ChannelHandlerContext ctx) {
         peer = setup.ownerOf(ctx.channel());
         if (peer.isEmpty()) {
-            refuseStranger(ctx);
+            meetStranger(ctx);
             return;
         }
         Optional<Refusal> refusal = setup.unexpected(peer.get(), dialled);
@@ -90,9 +94,13 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void refuseStranger(ChannelHandlerContext ctx) {
-        Optional<Peer> former = setup.formerOwnerOf(ctx.channel());
-        if (former.isPresent()) {
+    private void meetStranger(ChannelHandlerContext ctx) {
+        Optional<ReplicaInfo> owner = setup.formerOwnerOf(ctx.channel());
+        Optional<Peer> former = owner.map(replica -> new Peer.OfReplica(replica.id()));
+        if (owner.filter(setup.members()::includes).isPresent()) {
+            late = former;
+            dialled.ifPresent(target -> setup.hello().sendTo(ctx.channel()));
+        } else if (former.isPresent()) {
             // Nothing to worry about: for a while a removed replica tells all others how its last epoch ended.
             setup.rejections()
                     .log(
@@ -112,7 +120,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         Optional<Hello> hello = Hello.decode((Bytes) message);
-        if (peer.isEmpty() || hello.isEmpty()) {
+        if ((peer.isEmpty() && late.isEmpty()) || hello.isEmpty()) {
             refuse(ctx, RejectionReason.MALFORMED, "its first frame is no HELLO");
             return;
         }
@@ -127,9 +135,32 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                 outcome.refused(hello.get().verdict().meaning());
             }
             Channels.close(ctx.channel());
+        } else if (late.isPresent()) {
+            tellEnd(ctx, late.get(), hello.get().session());
         } else {
             open(ctx, peer.get(), hello.get().session());
         }
+    }
+
+    /**
+     * A replica has missed the change of its own key, and would never learn of it. It is told how its epoch ended, which is
+     * no secret. Nothing is taken from it: the key may be stolen.
+     */
+    private void tellEnd(ChannelHandlerContext ctx, Peer former, long epoch) {
+        Optional<Bytes> handover = setup.acceptor().endOf(epoch);
+        if (handover.isEmpty()) {
+            refuse(ctx, RejectionReason.WRONG_EPOCH, "its key has been replaced");
+            return;
+        }
+        ended = true;
+        setup.rejections().log(LOG.atInfo(), former, "tells {}, which shows an old key, how its epoch ended", former);
+        if (dialled.isEmpty()) {
+            setup.hello().sendTo(ctx.channel());
+        }
+        Outbox outbox = new Outbox(ctx.channel(), setup.limitsFor(former), setup.traffic(), Room.BOUNDLESS);
+        outbox.offer(handover.get());
+        outbox.drain();
+        Channels.close(ctx.channel());
     }
 
     private void open(ChannelHandlerContext ctx, Peer known, long session) {

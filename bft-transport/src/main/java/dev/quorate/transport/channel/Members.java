@@ -7,18 +7,21 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import java.security.cert.Certificate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Who may be at the other end of a channel, by public key. Immutable. */
 public final class Members {
     private final Map<Bytes, Peer> byKey;
-    /** Replicas of earlier epochs whose keys are no member's any more, with their last ids. */
-    private final Map<Bytes, Peer> removedByKey;
+    private final List<ReplicaInfo> replicas;
+    /** Replicas of earlier epochs whose keys are no member's any more, as they were last. */
+    private final Map<Bytes, ReplicaInfo> formerByKey;
 
-    private Members(Map<Bytes, Peer> byKey, Map<Bytes, Peer> removedByKey) {
+    private Members(Map<Bytes, Peer> byKey, List<ReplicaInfo> replicas, Map<Bytes, ReplicaInfo> formerByKey) {
         this.byKey = byKey;
-        this.removedByKey = removedByKey;
+        this.replicas = replicas;
+        this.formerByKey = formerByKey;
     }
 
     /** Those whom a replica talks to: replicas and clients. */
@@ -27,24 +30,20 @@ public final class Members {
         for (ClientInfo client : config.clients()) {
             byKey.put(client.key().encoded(), new Peer.OfClient(client.id()));
         }
-        return new Members(byKey, Map.of());
+        return new Members(byKey, config.replicas(), Map.of());
     }
 
     /** Those whom a client talks to. */
     public static Members replicasOf(ClusterConfig config) {
-        return new Members(replicaKeys(config), Map.of());
+        return new Members(replicaKeys(config), config.replicas(), Map.of());
     }
 
     /** The same members, who also know which replicas have been removed. */
     public Members after(Members earlier) {
-        Map<Bytes, Peer> removed = new HashMap<>(earlier.removedByKey);
-        earlier.byKey.forEach((key, peer) -> {
-            if (peer instanceof Peer.OfReplica) {
-                removed.put(key, peer);
-            }
-        });
-        removed.keySet().removeAll(byKey.keySet());
-        return new Members(byKey, removed);
+        Map<Bytes, ReplicaInfo> former = new HashMap<>(earlier.formerByKey);
+        earlier.replicas.forEach(replica -> former.put(replica.key().encoded(), replica));
+        former.keySet().removeAll(byKey.keySet());
+        return new Members(byKey, replicas, former);
     }
 
     private static Map<Bytes, Peer> replicaKeys(ClusterConfig config) {
@@ -61,7 +60,12 @@ public final class Members {
     }
 
     /** Whose key it was before that replica was removed, or got another key; empty if it was none's. */
-    Optional<Peer> formerOwner(Certificate certificate) {
-        return KeyCertificate.ed25519Key(certificate).map(removedByKey::get);
+    Optional<ReplicaInfo> formerOwner(Certificate certificate) {
+        return KeyCertificate.ed25519Key(certificate).map(formerByKey::get);
+    }
+
+    /** Whether a replica of an earlier epoch is still a member, with whatever key. */
+    boolean includes(ReplicaInfo former) {
+        return replicas.stream().anyMatch(replica -> replica.number() == former.number());
     }
 }

@@ -170,6 +170,11 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     }
 
     @Override
+    public Optional<Bytes> endOf(long epoch) {
+        return handovers.after(epoch).map(Handovers.Ended::frame);
+    }
+
+    @Override
     public Room roomFor(Peer peer) {
         return peer instanceof Peer.OfClient client ? clientMemory.of(client.id()) : Room.BOUNDLESS;
     }
