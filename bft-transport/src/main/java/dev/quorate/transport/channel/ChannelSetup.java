@@ -1,7 +1,6 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.ReplicaInfo;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.transport.channel.TransportLimits.ChannelLimits;
 import io.netty.channel.Channel;
@@ -87,8 +86,8 @@ public record ChannelSetup(
     }
 
     /** The same for the key of a replica that has been removed. */
-    Optional<ReplicaInfo> formerOwnerOf(Channel channel) {
-        return certificateOf(channel).flatMap(members::formerOwner);
+    Optional<FormerKey> formerKeyOf(Channel channel) {
+        return certificateOf(channel).flatMap(members::formerKey);
     }
 
     private static Optional<Certificate> certificateOf(Channel channel) {

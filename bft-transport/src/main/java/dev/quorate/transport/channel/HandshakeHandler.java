@@ -1,7 +1,6 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.ReplicaInfo;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.ChannelSecurity.UnknownKeyException;
@@ -28,7 +27,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private final HandshakeOutcome outcome;
     private Optional<Peer> peer = Optional.empty();
     /** The replica at the other end, if it has shown a key that it had before its present one. */
-    private Optional<Peer> late = Optional.empty();
+    private Optional<FormerKey> late = Optional.empty();
 
     private boolean secure;
     private boolean ended;
@@ -95,10 +94,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void meetStranger(ChannelHandlerContext ctx) {
-        Optional<ReplicaInfo> owner = setup.formerOwnerOf(ctx.channel());
-        Optional<Peer> former = owner.map(replica -> new Peer.OfReplica(replica.id()));
-        if (owner.filter(setup.members()::includes).isPresent()) {
-            late = former;
+        Optional<FormerKey> key = setup.formerKeyOf(ctx.channel());
+        Optional<Peer> former = key.map(old -> new Peer.OfReplica(old.replica().id()));
+        late = key.filter(setup.members()::includes);
+        if (late.isPresent()) {
             dialled.ifPresent(target -> setup.hello().sendTo(ctx.channel()));
         } else if (former.isPresent()) {
             // Nothing to worry about: for a while a removed replica tells all others how its last epoch ended.
@@ -127,6 +126,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         Optional<Refusal> refusal = hello.get().refusedBy(setup.hello());
         if (refusal.isPresent()) {
             refuse(ctx, refusal.get().reason(), refusal.get().detail());
+        } else if (late.isPresent()) {
+            tellEnd(ctx, late.get(), hello.get().session());
         } else if (dialled.isPresent() && hello.get().verdict() != Verdict.WELCOME) {
             ended = true;
             if (hello.get().verdict() == Verdict.REMOVED) {
@@ -135,32 +136,20 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                 outcome.refused(hello.get().verdict().meaning());
             }
             Channels.close(ctx.channel());
-        } else if (late.isPresent()) {
-            tellEnd(ctx, late.get(), hello.get().session());
         } else {
             open(ctx, peer.get(), hello.get().session());
         }
     }
 
-    /**
-     * A replica has missed the change of its own key, and would never learn of it. It is told how its epoch ended, which is
-     * no secret. Nothing is taken from it: the key may be stolen.
-     */
-    private void tellEnd(ChannelHandlerContext ctx, Peer former, long epoch) {
-        Optional<Bytes> handover = setup.acceptor().endOf(epoch);
-        if (handover.isEmpty()) {
+    private void tellEnd(ChannelHandlerContext ctx, FormerKey key, long epoch) {
+        if (LateReplicaHandler.begin(setup, ctx.channel(), key, epoch)) {
+            ended = true;
+            Peer former = new Peer.OfReplica(key.replica().id());
+            setup.rejections()
+                    .log(LOG.atInfo(), former, "tells {}, which shows an old key, how its epoch ended", former);
+        } else {
             refuse(ctx, RejectionReason.WRONG_EPOCH, "its key has been replaced");
-            return;
         }
-        ended = true;
-        setup.rejections().log(LOG.atInfo(), former, "tells {}, which shows an old key, how its epoch ended", former);
-        if (dialled.isEmpty()) {
-            setup.hello().sendTo(ctx.channel());
-        }
-        Outbox outbox = new Outbox(ctx.channel(), setup.limitsFor(former), setup.traffic(), Room.BOUNDLESS);
-        outbox.offer(handover.get());
-        outbox.drain();
-        Channels.close(ctx.channel());
     }
 
     private void open(ChannelHandlerContext ctx, Peer known, long session) {

@@ -7,20 +7,20 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import java.security.cert.Certificate;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Who may be at the other end of a channel, by public key. Immutable. */
+/** Who may be at the other end of a channel, by public key. Thread-safe. */
 public final class Members {
     private final Map<Bytes, Peer> byKey;
-    private final List<ReplicaInfo> replicas;
+    private final ClusterConfig config;
     /** Replicas of earlier epochs whose keys are no member's any more, as they were last. */
-    private final Map<Bytes, ReplicaInfo> formerByKey;
+    private final Map<Bytes, FormerKey> formerByKey;
 
-    private Members(Map<Bytes, Peer> byKey, List<ReplicaInfo> replicas, Map<Bytes, ReplicaInfo> formerByKey) {
+    private Members(Map<Bytes, Peer> byKey, ClusterConfig config, Map<Bytes, FormerKey> formerByKey) {
         this.byKey = byKey;
-        this.replicas = replicas;
+        this.config = config;
         this.formerByKey = formerByKey;
     }
 
@@ -30,20 +30,23 @@ public final class Members {
         for (ClientInfo client : config.clients()) {
             byKey.put(client.key().encoded(), new Peer.OfClient(client.id()));
         }
-        return new Members(byKey, config.replicas(), Map.of());
+        return new Members(byKey, config, Map.of());
     }
 
     /** Those whom a client talks to. */
     public static Members replicasOf(ClusterConfig config) {
-        return new Members(replicaKeys(config), config.replicas(), Map.of());
+        return new Members(replicaKeys(config), config, Map.of());
     }
 
     /** The same members, who also know which replicas have been removed. */
     public Members after(Members earlier) {
-        Map<Bytes, ReplicaInfo> former = new HashMap<>(earlier.formerByKey);
-        earlier.replicas.forEach(replica -> former.put(replica.key().encoded(), replica));
+        Map<Bytes, FormerKey> former = new HashMap<>(earlier.formerByKey);
+        long epoch = earlier.config.epoch().code();
+        for (ReplicaInfo replica : earlier.config.replicas()) {
+            former.put(replica.key().encoded(), new FormerKey(replica, epoch, new AtomicBoolean()));
+        }
         former.keySet().removeAll(byKey.keySet());
-        return new Members(byKey, replicas, former);
+        return new Members(byKey, config, former);
     }
 
     private static Map<Bytes, Peer> replicaKeys(ClusterConfig config) {
@@ -60,12 +63,12 @@ public final class Members {
     }
 
     /** Whose key it was before that replica was removed, or got another key; empty if it was none's. */
-    Optional<ReplicaInfo> formerOwner(Certificate certificate) {
+    Optional<FormerKey> formerKey(Certificate certificate) {
         return KeyCertificate.ed25519Key(certificate).map(formerByKey::get);
     }
 
     /** Whether a replica of an earlier epoch is still a member, with whatever key. */
-    boolean includes(ReplicaInfo former) {
-        return replicas.stream().anyMatch(replica -> replica.number() == former.number());
+    boolean includes(FormerKey former) {
+        return config.replicaNumbered(former.replica().number()).isPresent();
     }
 }
