@@ -102,7 +102,8 @@ final class OwnServiceTest {
         Optional<SimulationResult> caught = firstFailure(simulation);
 
         assertThat(caught).isPresent();
-        assertThat(caught.get().report(10)).contains("checkpoint").contains("to repeat it");
+        // Which invariant breaks first depends on the addresses, too.
+        assertThat(caught.get().report(10)).contains("is violated").contains("to repeat it");
     }
 
     /** A lottery whose results depend on everything that replicas agree on, and on nothing else. */
