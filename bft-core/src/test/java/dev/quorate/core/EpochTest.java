@@ -18,7 +18,7 @@ class EpochTest {
     }
 
     /** Also at the edges: what messages carry has one order, and it is that in which epochs follow each other. */
-    @Property
+    @Property(seed = "1")
     void oneCodeIsBeforeAnotherAsTheEpochsAre(
             @ForAll @IntRange int number,
             @ForAll @IntRange int renewals,

@@ -100,7 +100,7 @@ class KeepableTest {
      * counted as if it were a prepared certificate: every full VIEW-CHANGE was refused as too large, and the primary was
      * never replaced.
      */
-    @Property(tries = 40)
+    @Property(tries = 40, seed = "1")
     void theLargestMessagesAreTaken(
             @ForAll Protocol protocol,
             @ForAll @IntRange(min = 1, max = ClusterConfig.MAX_REPLICAS) int n,

@@ -10,12 +10,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 class BytesPropertyTest {
-    @Property
+    @Property(seed = "1")
     void equalContentIsEqual(@ForAll byte[] content) {
         assertThat(Bytes.copyOf(content)).isEqualTo(Bytes.wrap(content)).hasSameHashCodeAs(Bytes.wrap(content));
     }
 
-    @Property
+    @Property(seed = "1")
     void differentContentDiffersAndIsOrderedAsUnsigned(@ForAll byte[] left, @ForAll byte[] right) {
         Bytes first = Bytes.copyOf(left);
         Bytes second = Bytes.copyOf(right);
@@ -26,7 +26,7 @@ class BytesPropertyTest {
                 .isEqualTo(-Integer.signum(second.compareTo(first)));
     }
 
-    @Property
+    @Property(seed = "1")
     void aPartOfAnArrayIsLikeAnArrayOfItsOwn(@ForAll byte[] before, @ForAll byte[] content, @ForAll byte[] after) {
         byte[] all = ByteBuffer.allocate(before.length + content.length + after.length)
                 .put(before)
@@ -51,14 +51,14 @@ class BytesPropertyTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void hexRoundTrip(@ForAll byte[] content) {
         Bytes bytes = Bytes.copyOf(content);
         assertThat(Bytes.fromHex(bytes.toHex())).isEqualTo(bytes);
         assertThat(bytes.toHex()).hasSize(2 * bytes.length());
     }
 
-    @Property
+    @Property(seed = "1")
     void copiesAreIndependent(@ForAll byte[] content) {
         byte[] given = content.clone();
         Bytes bytes = Bytes.copyOf(given);

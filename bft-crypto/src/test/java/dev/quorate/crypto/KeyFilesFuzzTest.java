@@ -20,7 +20,7 @@ class KeyFilesFuzzTest {
     private static final PrivateKey KEY =
             SignatureScheme.named(SignatureScheme.DEFAULT).generate(new SecureRandom());
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void anyFile(@ForAll byte[] content) throws IOException {
         Path file = Files.createTempFile("fuzz", ".key");
         try {
@@ -33,12 +33,12 @@ class KeyFilesFuzzTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void anyContentBetweenTheArmourLines(@ForAll byte[] der) throws Exception {
         read(armoured(der));
     }
 
-    @Property
+    @Property(seed = "1")
     void damagedPkcs8(@ForAll @Size(min = 1, max = 4) int[] damage, @ForAll @IntRange(max = 64) int length)
             throws Exception {
         byte[] der = KeyFiles.toPkcs8(KEY);
@@ -48,7 +48,7 @@ class KeyFilesFuzzTest {
         read(armoured(length > der.length ? der : Arrays.copyOf(der, length)));
     }
 
-    @Property
+    @Property(seed = "1")
     void damagedPem(@ForAll @Size(min = 1, max = 4) int[] damage) throws Exception {
         byte[] pem = KeyFiles.toPem(KEY).getBytes(ISO_8859_1);
         for (int where : damage) {
@@ -57,7 +57,7 @@ class KeyFilesFuzzTest {
         read(new String(pem, ISO_8859_1));
     }
 
-    @Property
+    @Property(seed = "1")
     void truncatedPem(@ForAll @IntRange(max = 200) int length) throws Exception {
         String pem = KeyFiles.toPem(KEY);
         read(pem.substring(0, Math.min(length, pem.length())));

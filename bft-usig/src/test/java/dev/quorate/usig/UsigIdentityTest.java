@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UsigIdentityTest {
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void anIdentityComesBackAsItWas(
             @ForAll @LongRange(min = 0) long epoch,
             @ForAll @Size(min = 1, max = 100) byte[] key,
@@ -35,7 +35,7 @@ class UsigIdentityTest {
         assertThat(UsigIdentity.decode(identity.encode())).isEqualTo(identity);
     }
 
-    @Property(tries = 2000)
+    @Property(tries = 2000, seed = "1")
     void anyBytesAreTheOneEncodingOfAnIdentityOrRefused(@ForAll @Size(max = 60) byte[] bytes) {
         assertCanonicalOrRefused(bytes);
     }

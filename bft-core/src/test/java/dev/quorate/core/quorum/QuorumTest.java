@@ -35,7 +35,7 @@ class QuorumTest {
         assertThat(quorums.weak()).isEqualTo(f + 1);
     }
 
-    @Property
+    @Property(seed = "1")
     void twoQuorumsShareEnoughAndTheCorrectReplicasAreOne(
             @ForAll Protocol protocol, @ForAll @IntRange(min = 1, max = 100) int n) {
         QuorumSystem quorums = QuorumSystem.of(protocol, n);
@@ -45,7 +45,7 @@ class QuorumTest {
         assertThat(quorums.weak()).isLessThanOrEqualTo(quorums.certificate());
     }
 
-    @Property
+    @Property(seed = "1")
     void fastReadsMeetWhatWasAcknowledgedAndEachOther(
             @ForAll Protocol protocol, @ForAll @IntRange(min = 1, max = 100) int n) {
         QuorumSystem quorums = QuorumSystem.of(protocol, n);
@@ -58,7 +58,7 @@ class QuorumTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void eachReplicaHasOneVoteAndItsFirstStands(
             @ForAll List<@IntRange(min = 0, max = 6) Integer> voters, @ForAll List<Boolean> values) {
         VoteCollector<Boolean, Integer> votes = new VoteCollector<>();

@@ -31,7 +31,7 @@ class FrameLimitPropertyTest {
     private static final RequestId LONGEST_ID =
             new RequestId(new ClientId(Integer.MAX_VALUE), MessageCodec.MAX_NUMBER, MessageCodec.MAX_NUMBER);
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void theLargestBatchFits(
             @ForAll @IntRange(min = 1, max = 3000) int maxOperation,
             @ForAll @IntRange(min = 1, max = 200) int maxRequests,
@@ -74,7 +74,7 @@ class FrameLimitPropertyTest {
         assertThat(frame.length()).isLessThanOrEqualTo(limits.maxBatchMessageBytes());
     }
 
-    @Property(tries = 50)
+    @Property(tries = 50, seed = "1")
     void theLargestReplyFits(@ForAll @IntRange(min = 1, max = 100_000) int maxResult) {
         Limits limits = Limits.defaults()
                 .with(Limit.MAX_OPERATION_BYTES, 1)

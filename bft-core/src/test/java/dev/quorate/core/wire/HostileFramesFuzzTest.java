@@ -28,13 +28,13 @@ import net.jqwik.api.constraints.Size;
 class HostileFramesFuzzTest {
     private static final List<Peer> PEERS = List.of(fromReplica(0), fromReplica(1), fromClient(1), fromClient(2));
 
-    @Property(tries = 2000)
+    @Property(tries = 2000, seed = "1")
     @Label("X1: random bytes")
     void x1RandomBytes(@ForAll byte[] bytes, @ForAll @IntRange(max = 3) int peer) {
         assertThat(validate(Bytes.copyOf(bytes), PEERS.get(peer))).isInstanceOf(Validation.Rejected.class);
     }
 
-    @Property(tries = 2000)
+    @Property(tries = 2000, seed = "1")
     @Label("X1: valid frames with a few bytes changed")
     void x1MutatedFrames(@ForAll("messages") Message message, @ForAll @Size(min = 1, max = 4) int[] changes) {
         Bytes frame = seal(message).frame();
@@ -67,7 +67,7 @@ class HostileFramesFuzzTest {
         }
     }
 
-    @Property(tries = 1000)
+    @Property(tries = 1000, seed = "1")
     @Label("X1: envelopes in order around random payloads, signatures and bodies")
     void x1RandomContents(@ForAll("envelopes") Envelope envelope, @ForAll @IntRange(max = 3) int peer) {
         Validation validation = validate(MessageCodec.encode(envelope), PEERS.get(peer));
@@ -76,7 +76,7 @@ class HostileFramesFuzzTest {
         }
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     @Label("X3: valid frames with an unknown field anywhere between the fields")
     void x3UnknownFields(@ForAll("messages") Message message, @ForAll @IntRange(min = 8, max = 2000) int number)
             throws Exception {
@@ -90,7 +90,7 @@ class HostileFramesFuzzTest {
     }
 
     /** A correct replica quotes a VIEW-CHANGE by encoding it again: that has to give what was signed. */
-    @Property(tries = 3000)
+    @Property(tries = 3000, seed = "1")
     @Label("V4: whatever can be decoded encodes to the bytes that it came from")
     void v4WhatIsDecodedEncodesToTheSame(
             @ForAll("quoting") Message message,

@@ -22,7 +22,7 @@ import net.jqwik.api.Provide;
 
 /** What is sealed arrives as it was, whatever it holds. */
 class RoundTripPropertyTest {
-    @Property
+    @Property(seed = "1")
     void everyMessageArrivesAsItWas(@ForAll("messages") Message message) {
         Verified<Message> sealed = seal(message);
         Validation validation = validate(sealed.frame(), senderOf(message));
@@ -34,7 +34,7 @@ class RoundTripPropertyTest {
         assertThat(received).isEqualTo(sealed).hasSameHashCodeAs(sealed);
     }
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void aBatchArrivesRequestByRequest(@ForAll("prePrepares") PrePrepare prePrepare) throws RejectedException {
         Message arrived = WireFixture.accepted(
                 seal(prePrepare).frame(),

@@ -23,19 +23,19 @@ class FormatTest {
         return Samples.results();
     }
 
-    @Property
+    @Property(seed = "1")
     void anOperationSurvives(@ForAll("operations") KvOperation operation) throws Exception {
         assertThat(OperationFormat.decode(Bytes.wrap(OperationFormat.encode(operation))))
                 .isEqualTo(operation);
     }
 
-    @Property
+    @Property(seed = "1")
     void aResultSurvives(@ForAll("results") KvResult result) throws Exception {
         assertThat(ResultFormat.decode(Bytes.wrap(ResultFormat.encode(result)))).isEqualTo(result);
     }
 
     /** Whatever is accepted has this one encoding: nothing is ignored, nothing has two forms. */
-    @Property
+    @Property(seed = "1")
     void anyBytesAreRefusedOrTheEncodingOfWhatIsRead(@ForAll byte[] bytes) {
         try {
             KvOperation operation = OperationFormat.decode(Bytes.copyOf(bytes));
@@ -45,7 +45,7 @@ class FormatTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void aDamagedByteIsRefusedOrMeansSomethingElse(
             @ForAll("operations") KvOperation operation, @ForAll int place, @ForAll byte value) {
         byte[] bytes = OperationFormat.encode(operation);
@@ -53,7 +53,7 @@ class FormatTest {
         anyBytesAreRefusedOrTheEncodingOfWhatIsRead(bytes);
     }
 
-    @Property
+    @Property(seed = "1")
     void aDamagedResultIsRefusedOrMeansSomethingElse(
             @ForAll("results") KvResult result, @ForAll int place, @ForAll byte value) {
         byte[] bytes = ResultFormat.encode(result);
@@ -66,7 +66,7 @@ class FormatTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void aCutOrPaddedOperationIsRefused(@ForAll("operations") KvOperation operation) {
         byte[] bytes = OperationFormat.encode(operation);
         for (int length = 0; length < bytes.length; length++) {

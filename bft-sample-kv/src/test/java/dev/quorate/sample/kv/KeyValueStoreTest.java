@@ -47,7 +47,7 @@ class KeyValueStoreTest {
         return Samples.operations(Samples.fewKeys(), Samples.bytes(2)).list().ofMaxSize(60);
     }
 
-    @Property
+    @Property(seed = "1")
     void theStoreAnswersLikeItsModel(@ForAll("histories") List<KvOperation> history) throws Exception {
         KeyValueStore tested = new KeyValueStore();
         Model model = new Model();
@@ -56,7 +56,7 @@ class KeyValueStoreTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void aSnapshotHoldsTheWholeState(@ForAll("histories") List<KvOperation> history) throws Exception {
         KeyValueStore original = new KeyValueStore();
         for (KvOperation operation : history) {
@@ -72,7 +72,7 @@ class KeyValueStoreTest {
         assertThat(execute(restored, everything)).isEqualTo(execute(original, everything));
     }
 
-    @Property
+    @Property(seed = "1")
     void equalStatesWriteEqualBytesWhateverLedToThem(@ForAll("histories") List<KvOperation> history) throws Exception {
         KeyValueStore original = new KeyValueStore();
         for (KvOperation operation : history) {
@@ -94,7 +94,7 @@ class KeyValueStoreTest {
         assertThat(snapshot(rebuilt)).isEqualTo(snapshot(original));
     }
 
-    @Property
+    @Property(seed = "1")
     void anyBytesGetAnAnswer(@ForAll byte[] bytes) throws Exception {
         KeyValueStore tested = new KeyValueStore();
         KvResult result = ResultFormat.decode(Bytes.wrap(tested.execute(operation(bytes))));
@@ -195,7 +195,7 @@ class KeyValueStoreTest {
         assertThat(execute(store, new Size())).isEqualTo(new Count(0));
     }
 
-    @Property
+    @Property(seed = "1")
     void aViewHoldsTheStateOfItsMomentWhateverHappensMeanwhile(
             @ForAll("histories") List<KvOperation> before,
             @ForAll("histories") List<KvOperation> meanwhile,

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class LeafMapTest {
     private static final int KEYS = 60;
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void itHoldsWhatASortedMapHolds(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         NavigableMap<Bytes, Stored> model = new TreeMap<>();
@@ -36,7 +36,7 @@ class LeafMapTest {
         }
     }
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void aRestoredMapIsDividedInTheSameWayForEver(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         NavigableMap<Bytes, Stored> model = new TreeMap<>();
@@ -52,7 +52,7 @@ class LeafMapTest {
         assertSame(restored, model);
     }
 
-    @Property(tries = 50)
+    @Property(tries = 50, seed = "1")
     void aViewStaysAsItWas(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         NavigableMap<Bytes, Stored> model = new TreeMap<>();

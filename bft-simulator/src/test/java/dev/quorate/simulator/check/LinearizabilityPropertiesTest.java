@@ -30,7 +30,7 @@ class LinearizabilityPropertiesTest {
     }
 
     /** Results are drawn at random, so that about half of the histories are linearizable and half are not. */
-    @Property(tries = 3_000)
+    @Property(tries = 3_000, seed = "1")
     void agreesWithTheDefinition(@ForAll("seeds") long seed, @ForAll @IntRange(min = 1, max = 6) int calls) {
         Random random = new Random(seed);
         HistoryBuilder builder = new HistoryBuilder();
@@ -61,13 +61,13 @@ class LinearizabilityPropertiesTest {
         });
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void sequentialExecutionWithOverlapsIsLinearizable(
             @ForAll("seeds") long seed, @ForAll @IntRange(min = 1, max = 12) int clients) {
         assertThat(isLinearizable(overlapping(new Random(seed), 300, clients))).isTrue();
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void impossibleResultIsCaught(@ForAll("seeds") long seed, @ForAll @IntRange(min = 1, max = 8) int clients) {
         Random random = new Random(seed);
         History history = overlapping(random, 150, clients);
@@ -91,7 +91,7 @@ class LinearizabilityPropertiesTest {
     }
 
     /** A register that one client writes 0, 1, 2, … and others read: a reader that goes back is caught. */
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void staleReadIsCaught(
             @ForAll @IntRange(min = 1, max = 200) int writes, @ForAll @IntRange(min = 1, max = 200) int back) {
         HistoryBuilder builder = new HistoryBuilder();

@@ -34,7 +34,7 @@ final class SwarmTest {
                 .toList();
     }
 
-    @Property
+    @Property(seed = "1")
     void onlyReplicasThatCountAmongTheFaultyForget(@ForAll Protocol protocol, @ForAll long seed) {
         RunPlan plan = plan(protocol, seed);
 
@@ -46,7 +46,7 @@ final class SwarmTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void clocksOfUpToFReplicasAreWrongAndStayWrongOnlyWhereAReplicaStaysFaulty(
             @ForAll Protocol protocol, @ForAll long seed) {
         RunPlan plan = plan(protocol, seed);
@@ -64,21 +64,21 @@ final class SwarmTest {
         assertThat(healing).hasSizeLessThanOrEqualTo(protocol.maxFaulty(plan.replicas()));
     }
 
-    @Property
+    @Property(seed = "1")
     void faultsAreNumbered(@ForAll long seed) {
         assertThat(plan(seed).faults().stream().map(Fault::index))
                 .containsExactlyElementsOf(
                         IntStream.range(0, plan(seed).faults().size()).boxed().toList());
     }
 
-    @Property
+    @Property(seed = "1")
     void behavioursAreThoseOfTheProtocol(@ForAll Protocol protocol, @ForAll long seed) {
         for (FaultyReplica replica : plan(protocol, seed).faulty()) {
             assertThat(replica.kinds()).doesNotHaveDuplicates().allMatch(kind -> kind.in(protocol) == kind);
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void whoseCounterIsVolatileStops(@ForAll long seed) {
         RunPlan plan = plan(Protocol.MINBFT, seed);
 

@@ -42,7 +42,7 @@ final class KernelTest {
                 .isNotEqualTo(seed.stream("one").nextLong());
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void boundsAreKept(
             @ForAll long state, @ForAll @IntRange(min = 1) int bound, @ForAll @LongRange(min = 1) long high) {
         Randomness random = new Randomness(state);

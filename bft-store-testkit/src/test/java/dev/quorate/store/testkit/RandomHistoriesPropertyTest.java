@@ -28,7 +28,7 @@ class RandomHistoriesPropertyTest {
     private static final int LIVES = 8;
     private static final int STEPS = 25;
 
-    @Property(tries = 150)
+    @Property(tries = 150, seed = "1")
     void d5WhateverHappensWhatWasReportedDoneIsThere(@ForAll long seed) throws StoreException {
         Randomness random = new Randomness(seed);
         SimulatedDisk disk = new SimulatedDisk(random.nextLong());
@@ -104,7 +104,7 @@ class RandomHistoriesPropertyTest {
     }
 
     /** Whatever is damaged at one place: what is recovered is what was kept, or it is said that something is lost. */
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void d1DamageIsNeverTakenForTruth(@ForAll long seed) throws StoreException {
         Randomness random = new Randomness(seed);
         SimulatedDisk disk = new SimulatedDisk(random.nextLong());

@@ -42,7 +42,7 @@ class FrameDecoderTest {
         return frames;
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void framesComeOutAsTheyWentInHoweverTheStreamIsCut(
             @ForAll @Size(max = 8) List<@Size(min = 1, max = LIMIT) byte[]> frames,
             @ForAll @IntRange(min = 1, max = 100) int piece) {

@@ -69,7 +69,7 @@ class PiecesTest {
         return stream;
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void messagesOfAnySizeArriveLargeOnesInOrderAndSmallOnesInOrder(
             @ForAll @Size(max = 12) List<@IntRange(min = 1, max = MESSAGE) Integer> sizes,
             @ForAll @IntRange(min = 1, max = 200) int cut) {

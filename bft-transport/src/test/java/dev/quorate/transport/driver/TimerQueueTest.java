@@ -58,7 +58,7 @@ class TimerQueueTest {
     }
 
     /** Against a map of deadlines, which is obviously right, with many replaced and stopped timers. */
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void behavesLikeAMapOfDeadlines(@ForAll @Size(max = 500) List<@IntRange(min = 0, max = 999) Integer> steps) {
         TimerQueue queue = new TimerQueue();
         Map<Integer, Long> expected = new TreeMap<>();

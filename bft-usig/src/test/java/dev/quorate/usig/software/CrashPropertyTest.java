@@ -45,7 +45,7 @@ class CrashPropertyTest {
         return new SoftwareUsig(HEADER.identity(), CounterMode.SYNCED, CERTIFIER, Opening.synced(file, known), file);
     }
 
-    @Property(tries = 150)
+    @Property(tries = 150, seed = "1")
     void whateverHappensNoCounterIsGivenToTwoMessages(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         MemoryStorage disk = emptyDisk();

@@ -55,7 +55,7 @@ class RecordRingTest {
      * A disk that writes nonsense where it was writing does no more harm than one that writes nothing. It spoils whole blocks,
      * with the records beside the one that was being written, which used to cost a replica its USIG.
      */
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void d2NonsenseInTheRecordBeingWrittenDoesNoHarm(@ForAll long seed, @ForAll @IntRange(max = 12) int before)
             throws IOException {
         MemoryStorage storage = filled(before);

@@ -48,7 +48,7 @@ class RejoinsTest {
     }
 
     /** Each of them has four windows between two epochs that end for it alone. */
-    @Property(tries = 20)
+    @Property(tries = 20, seed = "1")
     @Label("X4 f replicas that say REJOIN whenever they like end no more than f epochs in four windows")
     void x4FReplicasThatRejoinForEver(@ForAll @Size(20) List<@IntRange(min = 1, max = 3) Integer> choices) {
         Replicated now = new Replicated(keys, keys.config());

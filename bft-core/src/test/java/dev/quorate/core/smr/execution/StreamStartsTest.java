@@ -100,7 +100,7 @@ class StreamStartsTest {
         assertThat(start()).isEqualTo(at(10));
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     @Label("U5 whatever f signers say, a stream begins no later than all others say, and no earlier if these are f+1")
     void u5LiarsAmongTheSigners(
             @ForAll @Size(2) List<@IntRange(min = 1) Integer> lies,

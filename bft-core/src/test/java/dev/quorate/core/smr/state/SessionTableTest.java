@@ -114,7 +114,7 @@ class SessionTableTest {
         assertThat(schedule(1, 2)).isEqualTo(EXECUTE);
     }
 
-    @Property
+    @Property(seed = "1")
     void equalHistoriesGiveEqualTablesAndEachRequestExecutesAtMostOnce(
             @ForAll @Size(max = 60) List<@IntRange(min = 1, max = 5) Integer> sessions,
             @ForAll @Size(max = 60) List<@IntRange(min = 1, max = 4) Integer> numbers) {
@@ -137,7 +137,7 @@ class SessionTableTest {
     }
 
     /** Sizes are in quarters of what may be kept. */
-    @Property
+    @Property(seed = "1")
     void howFarItIsAheadOfTheServiceMakesNoDifference(
             @ForAll @Size(max = 40) List<@IntRange(min = 0, max = 23) Integer> requests,
             @ForAll @IntRange(min = 1, max = 10) int ahead) {

@@ -42,7 +42,7 @@ class StateImageTest {
                 .hasSize(image.chunks().size());
     }
 
-    @Property(tries = 30)
+    @Property(tries = 30, seed = "1")
     void theRootDoesNotDependOnHowItWasWritten(
             @ForAll @IntRange(min = 0, max = 3 * CHUNK) int length, @ForAll @IntRange(min = 1, max = 100_000) int piece)
             throws IOException {

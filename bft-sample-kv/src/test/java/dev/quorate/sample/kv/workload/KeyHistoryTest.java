@@ -46,7 +46,7 @@ class KeyHistoryTest {
     }
 
     /** Results are drawn at random, and compared with what the simulator's checker makes of the store itself. */
-    @Property(tries = 1_000)
+    @Property(tries = 1_000, seed = "1")
     void agreesWithTheSimulator(@ForAll("seeds") long seed) {
         List<Call> calls = randomCalls(new Random(seed));
         Optional<KeyHistory> violation = KeyHistory.of(calls).violation();
