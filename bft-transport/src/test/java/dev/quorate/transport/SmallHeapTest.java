@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** With the default limits, a heap of 512 MiB outlasts floods of which each is larger than it. */
+/** With the default limits, a replica survives floods that are larger than its heap of 512 MiB. */
 @Timeout(300)
 class SmallHeapTest {
     private static final int REQUESTS = 64;
@@ -88,8 +88,11 @@ class SmallHeapTest {
         floodWithProposals(cluster);
         floodWithRequests(cluster, connect(cluster, cluster.client(1), 1));
         // With replica 0 gone, nothing is ordered without the one with the small heap.
+        List<Replica> others = new ArrayList<>();
         for (int id = 2; id < replicas; id++) {
-            open.add(SmallReplica.start(new ClusterFolder(folder), id));
+            Replica other = SmallReplica.start(new ClusterFolder(folder), id);
+            open.add(other);
+            others.add(other);
         }
         try (BftClient honest = cluster.connect(0)) {
             connectOften(cluster);
@@ -99,6 +102,8 @@ class SmallHeapTest {
                 assertThat(small.isAlive()).isTrue();
             }
         }
+        assertThat(others).allMatch(Replica::isRunning);
+        assertThat(small.isAlive()).isTrue();
     }
 
     /** Each state has other results than the one before, and the requests fill the window and the history. */
