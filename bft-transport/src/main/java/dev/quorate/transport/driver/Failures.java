@@ -60,7 +60,7 @@ final class Failures {
             case RESULT_TOO_LARGE -> "executed, but its result exceeds the limit maxResultBytes";
             case SESSION_EVICTED ->
                 "the cluster has evicted this session, because too many others use the same key."
-                        + " The client goes on with a new one: give programs keys of their own, or raise sessionsPerClient";
+                        + " The client goes on with a new session: give programs keys of their own, or raise sessionsPerClient";
             case NUMBER_TOO_OLD -> "executed so long ago that the reply is not kept any more";
             case TIMEOUT -> "not enough replicas answered in time; it may have been executed, or may yet be";
             case CLOSED -> "the client has been closed";
