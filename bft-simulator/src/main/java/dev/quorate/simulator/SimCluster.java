@@ -22,6 +22,7 @@ import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.node.Ending;
 import dev.quorate.simulator.node.Outbox;
 import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimClient;
@@ -168,6 +169,32 @@ final class SimCluster implements Operator.Machines {
                         .allMatch(replica -> replica.status()
                                 .filter(status -> inForce.epoch().begin().isAfter(status.executed()))
                                 .isPresent());
+    }
+
+    /**
+     * Restarts with the current configuration each correct replica that knows no other correct member any more, as
+     * docs/guides/changing.md tells operators to. Returns whether there was one.
+     */
+    boolean restartStranded() {
+        List<SimReplica> stranded =
+                correctReplicas().stream().filter(this::isStranded).toList();
+        for (SimReplica replica : stranded) {
+            world.note("replica needs the current configuration", replica.id(), "knows no correct member any more");
+            replica.crash(Ending.KILLED);
+            replica.give(config());
+            replica.restart(true);
+            connect(replica.peer());
+        }
+        return !stranded.isEmpty();
+    }
+
+    private boolean isStranded(SimReplica replica) {
+        return replica.config()
+                .filter(known -> known.epoch().number() < config().epoch().number())
+                .map(known -> new Places(known).all())
+                .filter(known ->
+                        correctReplicas().stream().noneMatch(other -> other != replica && known.contains(other.peer())))
+                .isPresent();
     }
 
     private static boolean isAdmitted(ClusterConfig config, ClientId id) {

@@ -55,6 +55,17 @@ final class SimulationTest {
         Simulation.ofRegisters().protocol(Protocol.MINBFT).run(40795).requireHolds();
     }
 
+    /** Both other replicas are replaced while it is cut off. */
+    @Test
+    void whoKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {
+        SimulationResult result =
+                Simulation.ofRegisters().protocol(Protocol.MINBFT).run(93913);
+
+        result.requireHolds();
+        assertThat(result.coverage().of("replica needs the current configuration"))
+                .isEqualTo(1);
+    }
+
     @Test
     void whatIsLeftOutDoesNotHappen() {
         long seed = 5;

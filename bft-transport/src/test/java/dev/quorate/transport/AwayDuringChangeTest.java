@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterAdmin;
 import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
@@ -56,12 +57,27 @@ class AwayDuringChangeTest {
         comesBack(4, away, change -> change.replicaKey(new ReplicaId(away), next));
     }
 
+    @Test
+    void aReplicaThatFindsNoPeerAnyMoreComesBackWithTheCurrentConfiguration() throws Exception {
+        comesBack(
+                4,
+                0,
+                true,
+                change -> change.moveReplica(new ReplicaId(1), "127.0.0.1", freePort())
+                        .moveReplica(new ReplicaId(2), "127.0.0.1", freePort())
+                        .moveReplica(new ReplicaId(3), "127.0.0.1", freePort()));
+    }
+
     private void comesBack(int n, int away, Change what) throws Exception {
+        comesBack(n, away, false, what);
+    }
+
+    private void comesBack(int n, int away, boolean getsConfiguration, Change what) throws Exception {
         LocalCluster cluster = LocalCluster.of(n, 2);
         List<Replica> replicas = new ArrayList<>();
         List<Identity> keys = new ArrayList<>();
         for (int i = 0; i < n; i++) {
-            replicas.add(start(cluster, i));
+            replicas.add(start(cluster, i, cluster.config()));
             keys.add(cluster.replica(i));
         }
         try (ClusterAdmin admin = ClusterAdmin.connect(cluster.config(), cluster.client(1), keys);
@@ -72,7 +88,7 @@ class AwayDuringChangeTest {
             // One that was removed tells the others how the epoch ended, and stops after 5 seconds.
             await().atMost(20, TimeUnit.SECONDS)
                     .until(() -> admin.cluster().n() == n || replicas.get(0).isRemoved());
-            replicas.set(away, start(cluster, away));
+            replicas.set(away, start(cluster, away, getsConfiguration ? admin.cluster() : cluster.config()));
 
             await().atMost(30, TimeUnit.SECONDS)
                     .until(() -> replicas.get(away).cluster().epoch().number() == 1);
@@ -89,9 +105,9 @@ class AwayDuringChangeTest {
         }
     }
 
-    private Replica start(LocalCluster cluster, int id) throws IOException {
+    private Replica start(LocalCluster cluster, int id, ClusterConfig config) throws IOException {
         return Replica.builder()
-                .cluster(cluster.config())
+                .cluster(config)
                 .identity(cluster.replica(id))
                 .service(new Counter())
                 .storage(FileStore.in(directory.resolve("store-" + id)))

@@ -264,7 +264,8 @@ public final class Dialer {
             saidUnreachable = true;
             log(
                     LOG.atInfo(),
-                    "cannot reach {} at {}:{} ({}); trying again until it can",
+                    "cannot reach {} at {}:{} ({}); trying again until it can. If all replicas have moved or were replaced,"
+                            + " restart with the current cluster.yaml",
                     target.id(),
                     target.host(),
                     target.port(),

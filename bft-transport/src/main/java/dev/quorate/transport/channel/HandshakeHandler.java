@@ -95,7 +95,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private void meetStranger(ChannelHandlerContext ctx) {
         Optional<FormerKey> key = setup.formerKeyOf(ctx.channel());
-        Optional<Peer> former = key.map(old -> new Peer.OfReplica(old.replica().id()));
+        Optional<Peer> former = key.map(FormerKey::owner);
         late = key.filter(setup.members()::includes);
         if (late.isPresent()) {
             dialled.ifPresent(target -> setup.hello().sendTo(ctx.channel()));
@@ -144,7 +144,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private void tellEnd(ChannelHandlerContext ctx, FormerKey key, long epoch) {
         if (LateReplicaHandler.begin(setup, ctx.channel(), key, epoch)) {
             ended = true;
-            Peer former = new Peer.OfReplica(key.replica().id());
+            Peer former = key.owner();
             setup.rejections()
                     .log(LOG.atInfo(), former, "tells {}, which shows an old key, how its epoch ended", former);
         } else {
