@@ -248,7 +248,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
 
     @Override
     protected void onKept(long ticket) {
-        streams.onKept(ticket);
+        streams.onDurable(ticket);
     }
 
     @Override

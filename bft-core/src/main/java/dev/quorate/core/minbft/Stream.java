@@ -49,7 +49,7 @@ final class Stream {
     final StreamRoom room;
 
     /** Until which stable checkpoint the store keeps each message; only those stored since the last restart. */
-    final NavigableMap<Long, SequenceNumber> keptUpTo = new TreeMap<>();
+    final NavigableMap<Long, SequenceNumber> durableUpTo = new TreeMap<>();
 
     private final NavigableMap<Long, Verified<? extends ReplicaMessage>> waiting = new TreeMap<>();
     private long waitingBytes;
@@ -82,7 +82,7 @@ final class Stream {
     /** The positions at which the sender voted in its view, up to a window below the highest one. */
     private final NavigableSet<SequenceNumber> voted = new TreeSet<>();
 
-    /** How many votes of its view are kept. */
+    /** How many votes of its view are remembered. */
     private int votes;
 
     Stream(ReplicaId of, boolean isOwn, MinParts rules, long window, Limits limits) {
@@ -93,7 +93,7 @@ final class Stream {
         this.room = new StreamRoom(window, limits);
     }
 
-    /** The first counter that is kept. */
+    /** The first counter that is remembered. */
     long start() {
         return start;
     }
@@ -128,12 +128,12 @@ final class Stream {
         return Optional.ofNullable(proposed);
     }
 
-    /** How many votes of its view are kept. */
+    /** How many votes of its view are remembered. */
     int votes() {
         return votes;
     }
 
-    /** How many votes of its view would be kept if it began at {@code place}. */
+    /** How many votes of its view would be remembered if it began at {@code place}. */
     long votesFrom(long place) {
         return log.tailMap(place, true).entrySet().stream()
                 .filter(entry -> !idle.contains(entry.getKey()))
@@ -414,7 +414,7 @@ final class Stream {
             }
         });
         forgotten.clear();
-        keptUpTo.headMap(Math.min(start, next - 1), false).clear();
+        durableUpTo.headMap(Math.min(start, next - 1), false).clear();
         if (next < start) {
             settled = after;
             doubtful = isOwn ? View.ZERO : lastKnown;

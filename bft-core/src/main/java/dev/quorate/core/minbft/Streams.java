@@ -48,7 +48,7 @@ final class Streams {
     /** Where the streams start; null until this replica has a state of this epoch. */
     private Starts starts;
 
-    /** PREPAREs up to this position are kept without their batches. */
+    /** PREPAREs up to this position are remembered without their batches. */
     private SequenceNumber batchesAfter = SequenceNumber.ZERO;
 
     private Optional<Verified<? extends ReplicaMessage>> newestOwn = Optional.empty();
@@ -86,7 +86,7 @@ final class Streams {
     }
 
     /** This replica has forgotten no message that concerns a position above this. */
-    SequenceNumber keptAfter() {
+    SequenceNumber rememberedAfter() {
         return starts.after();
     }
 
@@ -113,8 +113,8 @@ final class Streams {
         return voice.isWaiting();
     }
 
-    void onKept(long ticket) {
-        voice.onKept(ticket);
+    void onDurable(long ticket) {
+        voice.onDurable(ticket);
     }
 
     // --- in order
@@ -321,7 +321,7 @@ final class Streams {
                 .orElse(0);
     }
 
-    /** The lowest view of which a vote is kept. */
+    /** The lowest view of which a vote is remembered. */
     View lowestView() {
         View lowest = parts.view();
         for (Stream stream : streams) {
@@ -350,13 +350,13 @@ final class Streams {
         }
         parts.effects.add(new Effect.Persist(neededUpTo, message.frame()));
         if (!recovering) {
-            of(message.message().replica()).keptUpTo.put(message.ui().place(), neededUpTo);
+            of(message.message().replica()).durableUpTo.put(message.ui().place(), neededUpTo);
         }
     }
 
     private void persistIfGone(Verified<? extends ReplicaMessage> message) {
         SequenceNumber upTo = of(message.message().replica())
-                .keptUpTo
+                .durableUpTo
                 .getOrDefault(message.ui().place(), SequenceNumber.ZERO);
         if (parts.window.low().isAfter(upTo)) {
             persist(withoutBatch(message, parts.window.low()));

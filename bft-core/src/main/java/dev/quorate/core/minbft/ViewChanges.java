@@ -240,7 +240,7 @@ final class ViewChanges {
     /** Whether this replica has handled all messages on which a NEW-VIEW depends, and has forgotten none of them. */
     private boolean canJudge(MinNewView newView) {
         return !newView.low().isAfter(parts.window.low())
-                && newView.low().compareTo(streams.keptAfter()) >= 0
+                && newView.low().compareTo(streams.rememberedAfter()) >= 0
                 && newView.left().stream()
                         .map(streams::of)
                         .allMatch(stream -> stream.view().compareTo(newView.view()) >= 0);

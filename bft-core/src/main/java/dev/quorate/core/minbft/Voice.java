@@ -23,7 +23,7 @@ final class Voice {
     /** How many records the next messages depend on, and how many of these are durable. */
     private long restsOn;
 
-    private long kept;
+    private long durable;
     private final Deque<Unsaid> unsaid = new ArrayDeque<>();
 
     /** @param said gets each message with its UI, before any other replica does */
@@ -44,7 +44,7 @@ final class Voice {
         if (parts.mode() == Mode.LEARNING) {
             parts.effects.add(
                     new Effect.Halt("it would say " + message.get() + ", and does not know what it said before"));
-        } else if (unsaid.isEmpty() && kept >= restsOn) {
+        } else if (unsaid.isEmpty() && durable >= restsOn) {
             said.accept(parts.sealer.seal(message.get()));
         } else {
             unsaid.add(new Unsaid(message, restsOn));
@@ -58,9 +58,9 @@ final class Voice {
     }
 
     /** What was to be persisted before is durable. */
-    void onKept(long ticket) {
-        kept = Math.max(kept, ticket);
-        while (!unsaid.isEmpty() && kept >= unsaid.element().restsOn) {
+    void onDurable(long ticket) {
+        durable = Math.max(durable, ticket);
+        while (!unsaid.isEmpty() && durable >= unsaid.element().restsOn) {
             said.accept(parts.sealer.seal(unsaid.remove().message.get()));
         }
     }

@@ -17,7 +17,7 @@
  *     | StartsTest#v4WhoJoinsAStreamInTheMiddleAcceptsNoNewViewThatOthersMayHaveSeenBefore
  * A14 | StreamTest#u12APositionNamesWhatConcernsWhatIsAboveAndTheViewChangeBefore
  *     | StreamStartsTest#theStartOnlyMovesForward
- * A15 | impossible: a REJOIN ends the epoch, and nobody enters the next one without its first state
+ * A15 | impossible: a REJOIN ends the epoch, and older messages do not count in the next one
  * A16 | CrashScenariosTest#h6AVoteOfItsOwn
  * B1  | ViewChangeTest#h7TheWordOfWhoStandsForABatchThatNobodyHasIsNotUsed
  *     | ViewChangeTest#p10WhatAViewBeginsWithIsVotedForHoweverLongAgoItsTimeWasAndNotBeforeIt
@@ -38,9 +38,11 @@
  * F4  | impossible: the configuration names all USIGs of an epoch, so a certificate with an invented one is refused
  * F5  | RestartTest#aPrimaryThatWasLeftBehindProposesNothingMoreInItsView
  * F6  | ViewChangeTest#v7AViewBeginsBehindWhatIsStableWhenItsNewViewIsSaid
+ * F7  | impossible: as F18
  * F11 | FaultyRejoinTest#c6ARejoinThatThePrimaryIsNotShown
  * F15 | OrderingTest#p7WhoHearsAPrimaryRepeatItselfGoesOnWithTheOthers
  * F16 | ViewChangeTest#v8WhoeverSeesHowAViewBeganTakesPart
+ *     | MemoryTest#x4AFullStreamIsReadInTheEndIfAViewNeedsIt
  * F18 | impossible: no view depends on messages from before a REJOIN, because that ends the epoch
  * F23 | impossible: new USIGs are part of the configuration, and a replica without its log learns that from the others
  * F24 | impossible: a vote names no NEW-VIEW, and f+1 signatures show how its view began
@@ -51,7 +53,7 @@
  * F27 | StreamTest#ofWhatComesFromTheStoreNothingIsDropped
  * F28 | OrderingTest#o1WhatTheOthersHaveCommittedIsVotedForWhateverItsTime
  * F29 | OpenUsigTest#aNewUsigThatTheNextEpochDoesNotKnowIsRenewedAgain
- * F30 | impossible: a store has messages of one epoch only, whose configuration names all USIGs
+ * F30 | impossible: only stored messages of the current epoch count, and its configuration names all USIGs
  * F31 | PbftRejoinTest#h3ItsOwnOldViewChangeIsNotKept
  * F32 | RestartTest#howAViewBeganIsInTheStoreOfWhoeverVotesInIt
  * F33 | StreamsTest#u6ThereIsRoomForTheNextViewHoweverManyFailedBeforeACheckpoint
