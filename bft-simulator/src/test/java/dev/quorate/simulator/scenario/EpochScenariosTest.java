@@ -95,6 +95,23 @@ class EpochScenariosTest {
     }
 
     @Test
+    void aReplacedPrimaryThatHearsNothingOfItGoesOnBesideItsSuccessor() {
+        execute(0, 3);
+        cluster.lose(Flow.all().amongReplicas().to(0));
+        cluster.startSpare(
+                4,
+                change(ClusterChange.of(cluster.config(1))
+                        .replaceReplica(new ReplicaId(0), "simulated", Places.portOf(4), cluster.keyOf(4))));
+        cluster.replica(2).crash(Ending.KILLED);
+
+        execute(0, 5);
+
+        catchUp(1, 4);
+        assertThat(cluster.config(0).epoch().number()).isZero();
+        assertThat(cluster.status(0).executed().value()).isEqualTo(3);
+    }
+
+    @Test
     void whatIsLeftOfTheWindowExecutesInTheNextEpoch() {
         for (int i = 0; i < 30; i++) {
             cluster.client(i % 2).invoke("put a " + i);
@@ -106,24 +123,6 @@ class EpochScenariosTest {
         cluster.runUntil(() -> cluster.config(0).epoch().number() == 1, SOON);
 
         assertThat(cluster.client(0).results().values()).doesNotContain("gave up");
-    }
-
-    @Test
-    void theOnlyOneThatKnowsOfTheEndGoesOnAloneAndCrashes() {
-        Valve checkpoints = cluster.lose(Flow.of(Checkpoint.class).to(1, 2, 3));
-        Valve handovers = cluster.lose(Flow.of(Handover.class));
-        cluster.client(0)
-                .change(sign(
-                        cluster.config(0), ClusterChange.of(cluster.config(0)).limit(Limit.PIPELINE_DEPTH, 4)));
-        cluster.runUntil(() -> cluster.config(0).epoch().number() == 1, SOON);
-        cluster.replica(0).crash(Ending.KILLED);
-        checkpoints.open();
-        handovers.open();
-
-        execute(1, 5);
-        restart(0);
-        execute(1, 5);
-        catchUp(1, 0);
     }
 
     @Test
@@ -211,23 +210,6 @@ class EpochScenariosTest {
 
         execute(0, 5);
         catchUp(0, 2);
-    }
-
-    @Test
-    void whoWasAwayForTwoEpochsFindsItsWay() {
-        execute(0, 3);
-        cluster.replica(3).crash(Ending.KILLED);
-        change(ClusterChange.of(cluster.config(0)).limit(Limit.PIPELINE_DEPTH, 4));
-        execute(0, 3);
-        change(ClusterChange.of(cluster.config(0)).limit(Limit.PIPELINE_DEPTH, 5));
-        execute(0, 3);
-        restart(3);
-
-        // Its client has slept as well.
-        execute(1, 3);
-        catchUp(0, 3);
-        assertThat(cluster.config(3).epoch().number()).isEqualTo(2);
-        assertThat(cluster.client(1).config().epoch().number()).isEqualTo(2);
     }
 
     @Test

@@ -3,13 +3,11 @@ package dev.quorate.sample.kv.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SignedChange;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KeyValueStore;
@@ -88,22 +86,19 @@ class EarlierReleasesTest {
 
     /** The first thing that an operator does after the upgrade. MinBFT has not ordered the starts of its streams yet. */
     @ParameterizedTest
-    @ValueSource(strings = {"4e7a5d6-minbft", "4e7a5d6-minbft-long", "4e7a5d6-minbft-rejoined"})
-    void theConfigurationChangesRightAfterTheUpgrade(String release) throws Exception {
+    @ValueSource(strings = {"4e7a5d6-pbft", "4e7a5d6-minbft", "4e7a5d6-minbft-long", "4e7a5d6-minbft-rejoined"})
+    void theClusterGetsAnAdministratorRightAfterTheUpgrade(String release) throws Exception {
         ClusterFolder folder = unpack(release);
         start(folder);
         try (KvClient kv = connect(folder)) {
             await(kv.size());
-            ClusterConfig inForce = kv.bft().cluster();
-            ClusterConfig next =
-                    ClusterChange.of(inForce).limit(Limit.PIPELINE_DEPTH, 4).next();
+            Cli.Ended admins = Cli.run("admins", directory.toString());
+            assertThat(admins.exitCode()).as("%s", admins).isZero();
+            Cli.Ended limits = Cli.run("limits", "set", directory.toString(), "pipelineDepth=4");
+            assertThat(limits.exitCode()).as("%s", limits).isZero();
 
-            await(kv.bft()
-                    .change(SignedChange.of(
-                            inForce,
-                            next,
-                            List.of(folder.replicaIdentity(inForce, 0), folder.replicaIdentity(inForce, 1)))));
-
+            assertThat(folder.config().administrators().keys()).hasSize(1);
+            assertThat(folder.config().limits().get(Limit.PIPELINE_DEPTH)).isEqualTo(4);
             requireAllThatWasWritten(kv);
         }
     }
