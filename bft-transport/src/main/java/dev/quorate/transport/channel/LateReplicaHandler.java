@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The last handler of a channel to a replica that has missed the change of its own key: tells it how its epoch ended. The
- * key may be stolen. So nothing is taken from it, it learns of no later epochs, and it has one such channel at a time.
+ * key may be stolen. So nothing is taken from it, it gets no later HANDOVER, and it has one such channel a second.
  */
 final class LateReplicaHandler extends ChannelInboundHandlerAdapter {
     /** Time for the HANDOVER to arrive: closing at once could cut it off. */
@@ -35,10 +35,11 @@ final class LateReplicaHandler extends ChannelInboundHandlerAdapter {
                 || key.isBeingTold().getAndSet(true)) {
             return false;
         }
-        Channels.ignore(
-                channel.closeFuture().addListener(closed -> key.isBeingTold().set(false)));
-        Channels.ignore(
-                channel.eventLoop().schedule(() -> Channels.close(channel), STAY_MILLIS, TimeUnit.MILLISECONDS));
+        Runnable end = () -> {
+            Channels.close(channel);
+            key.isBeingTold().set(false);
+        };
+        Channels.ignore(channel.eventLoop().schedule(end, STAY_MILLIS, TimeUnit.MILLISECONDS));
         Outbox outbox = new Outbox(channel, setup.limits().replica(), setup.traffic(), Room.BOUNDLESS);
         channel.pipeline().replace(channel.pipeline().last(), "late", new LateReplicaHandler(outbox));
         if (!Channels.isDialled(channel)) {
