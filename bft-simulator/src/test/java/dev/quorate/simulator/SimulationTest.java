@@ -55,6 +55,12 @@ final class SimulationTest {
         Simulation.ofRegisters().protocol(Protocol.MINBFT).run(40795).requireHolds();
     }
 
+    /** Among three replicas, a backup's own PREPARE is a certificate. Its disk fails between the proposal and that. */
+    @Test
+    void whoHasStoredHalfOfAStepStoresTheRestAfterARestart() {
+        Simulation.ofRegisters().run(23936).requireHolds();
+    }
+
     /** Both other replicas are replaced while it is cut off. */
     @Test
     void whoKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {

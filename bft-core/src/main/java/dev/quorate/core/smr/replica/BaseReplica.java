@@ -218,19 +218,20 @@ public abstract class BaseReplica implements ReplicaProtocol {
         if (!memory.first()) {
             parts.restored();
         }
-        requireKept(parts.effects.take(), memory.records()); // An earlier run already applied these effects.
+        storeMissing(parts.effects.take(), memory.records());
         proposer().continueAfter(proposed());
         parts.stateTransfer.recover(memory.amnesic() ? stable(memory.states()) : memory.states());
     }
 
-    /** The effects of recovery are dropped, so they must not include a record that is missing from the store. */
-    private void requireKept(List<Effect> done, List<Verified<? extends Message>> records) {
+    /**
+     * An earlier run has applied the effects of recovery, unless it crashed between two records of one step. Then the rest
+     * follows from those that it stored, and has to be durable before anything is sent.
+     */
+    private void storeMissing(List<Effect> done, List<Verified<? extends Message>> records) {
         Set<Bytes> kept = records.stream().map(Verified::frame).collect(Collectors.toCollection(TreeSet::new));
         for (Effect effect : done) {
             if (effect instanceof Effect.Persist persist && !kept.contains(persist.record())) {
-                parts.effects.add(new Effect.Halt("its store lacks a record that other records depend on, needed up to "
-                        + persist.sequenceNumber() + ". Delete its store, and start it again: then it rejoins"));
-                return;
+                parts.effects.add(persist);
             }
         }
     }
