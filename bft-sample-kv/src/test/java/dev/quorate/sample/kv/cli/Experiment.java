@@ -6,6 +6,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.StatusProbe;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ final class Experiment {
         return (sorted.get((size - 1) / 2) + sorted.get(size / 2)) / 2.0;
     }
 
-    /** A cluster of four on this machine, all connected. {@code -Dkv.test.interval=K} sets its checkpoint interval. */
+    /** A cluster of four on this machine, all connected. */
     static LocalCluster start(List<String> javaOptions, int clients) throws IOException, InterruptedException {
         return start(javaOptions, clients, OptionalInt.empty());
     }
@@ -73,10 +74,15 @@ final class Experiment {
     /** The same with a store that holds so much. */
     static LocalCluster start(List<String> javaOptions, int clients, OptionalInt storeMib)
             throws IOException, InterruptedException {
+        return start(plan(Protocol.PBFT, javaOptions, clients), storeMib);
+    }
+
+    /** The smallest cluster that tolerates a fault. {@code -Dkv.test.interval=K} sets its checkpoint interval. */
+    static LocalCluster.Plan plan(Protocol protocol, List<String> javaOptions, int clients) {
         int interval = Integer.getInteger("kv.test.interval", Limit.CHECKPOINT_INTERVAL.defaultValue());
         Limits limits = Limits.defaults().with(Limit.WINDOW, 4 * interval).with(Limit.CHECKPOINT_INTERVAL, interval);
-        return start(
-                LocalCluster.Plan.of(Protocol.PBFT, 4, clients, javaOptions).with(limits), storeMib);
+        return LocalCluster.Plan.of(protocol, ProtocolName.smallestCluster(protocol), clients, javaOptions)
+                .with(limits);
     }
 
     /** A cluster on this machine, all connected. */

@@ -2,13 +2,15 @@ package dev.quorate.sample.kv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.sample.kv.cli.Writers.Write;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Clients write while the primary is killed, again and again; each replica that was killed is started anew and has caught
@@ -22,10 +24,11 @@ class PrimaryKillsTest {
     /** What is written between two kills at least: code that is run for the first time is slow. */
     private static final int WRITES_BETWEEN = Experiment.size("kv.test.kills.writes", 500);
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "takes a minute")
-    void nothingIsLostOrExecutedTwiceHoweverOftenThePrimaryIsKilled() throws Exception {
-        try (LocalCluster cluster = Experiment.start(ReplicaProcess.FULL_SPEED, CLIENTS);
+    void nothingIsLostOrExecutedTwiceHoweverOftenThePrimaryIsKilled(Protocol protocol) throws Exception {
+        try (LocalCluster cluster = Experiment.start(Experiment.plan(protocol, ReplicaProcess.FULL_SPEED, CLIENTS));
                 Writers writers = Writers.start(cluster, CLIENTS)) {
             List<Long> gaps = new ArrayList<>();
             for (int kill = 1; kill <= KILLS; kill++) {
@@ -52,7 +55,8 @@ class PrimaryKillsTest {
             assertThat(gaps).hasSize(KILLS);
             gaps.sort(null);
             Experiment.say(
-                    "%d kills, %d clients, %d writes: gaps of %.0f to %.0f ms, median %.0f ms",
+                    "%s, %d kills, %d clients, %d writes: gaps of %.0f to %.0f ms, median %.0f ms",
+                    protocol,
                     KILLS,
                     CLIENTS,
                     writers.acknowledged(),
