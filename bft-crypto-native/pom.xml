@@ -12,7 +12,7 @@
 
   <artifactId>bft-crypto-native</artifactId>
   <name>${project.artifactId}</name>
-  <description>Signatures by native code, for clusters whose machines all run it</description>
+  <description>Faster signatures by native code, on machines that run it</description>
 
   <properties>
     <module.name>dev.quorate.crypto.corretto</module.name>
@@ -22,6 +22,14 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-crypto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <!-- One jar for each kind of machine; the classes in them are the same. -->
     <dependency>

@@ -10,12 +10,14 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 /**
  * Ed25519 (RFC 8032) by Bouncy Castle's lightweight API, which is about eight times faster than the JDK's provider.
  *
- * <p>The decoded public point is kept, so that it is decoded and checked once for each key.
+ * <p>The decoded public point is kept, so that it is decoded and checked once for each key. Native code may do
+ * most of the work: see {@link Acceleration}.
  */
 final class Ed25519Bc implements SignatureScheme {
     static final String NAME = "ed25519-bc";
     static final Ed25519Bc INSTANCE = new Ed25519Bc();
 
+    private final Acceleration acceleration = Acceleration.ofPlugin();
     private final KeyCache<SignatureVerifier> verifiers = new KeyCache<>();
     /** Weak: once a private key is collected, the next use of this map drops its secrets. */
     private final Map<PrivateKey, KeyCache<SharedKey>> shared = Collections.synchronizedMap(new WeakHashMap<>());
@@ -53,6 +55,10 @@ final class Ed25519Bc implements SignatureScheme {
 
     @Override
     public Signer signer(PrivateKey key) throws InvalidKeyException {
+        return acceleration.of(newSigner(key), key);
+    }
+
+    private Signer newSigner(PrivateKey key) throws InvalidKeyException {
         PublicKey publicKey = publicKey(key);
         byte[] secret = key.encoded().toArray();
         byte[] encodedPublic = publicKey.encoded().toArray();
@@ -73,7 +79,7 @@ final class Ed25519Bc implements SignatureScheme {
 
     @Override
     public SignatureVerifier verifier(PublicKey key) throws InvalidKeyException {
-        return verifiers.get(key, Ed25519Bc::newVerifier);
+        return verifiers.get(key, unknown -> acceleration.of(newVerifier(unknown)));
     }
 
     private static SignatureVerifier newVerifier(PublicKey key) throws InvalidKeyException {

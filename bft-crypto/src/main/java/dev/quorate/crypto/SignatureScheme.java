@@ -8,8 +8,8 @@ import java.util.Optional;
  *
  * <p>Implementations of the same algorithm disagree about crafted signatures and keys (for Ed25519: cofactored or not,
  * small-order and non-canonical points). A Byzantine signer could make a certificate that is valid for some replicas
- * only. Hence the name stands for the <em>implementation</em>, is part of the cluster configuration, and is never
- * chosen machine by machine. Others plug in through {@link java.util.ServiceLoader}.
+ * only. Hence the name stands for the verdicts of one <em>implementation</em>, and is part of the cluster
+ * configuration. Others plug in through {@link java.util.ServiceLoader}.
  *
  * <p>Thread-safe.
  */

@@ -194,7 +194,6 @@ public class InitCommand implements Callable<Integer> {
             out.printf("The trusted counters are software: they guard against crashes, not against a replica that"
                     + " lies.%n");
         }
-        SignaturesName.advice(config).ifPresent(out::println);
         out.println();
         Program program = Program.of(spec);
         if (program.startCommand(path, 0).isPresent()) {

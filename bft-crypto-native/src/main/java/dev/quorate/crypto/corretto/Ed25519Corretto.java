@@ -19,10 +19,13 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * Ed25519 by native code, which signs in a third and verifies in half of the time of the default scheme. Every replica and every
- * client of a cluster that uses it needs this module, and a machine on which its library runs: Linux on x86-64.
+ * Ed25519 by native code, which signs in a third and verifies in half of the time of the default scheme. The default
+ * scheme uses it through {@link CorrettoAccelerator}. A configuration may also name it. Then every replica and every client needs
+ * this module, and Linux on x86-64.
  *
  * <p>Private keys are those of the default scheme, so key files are the same for both. Only signatures are made and verified here.
  */
@@ -36,9 +39,10 @@ public final class Ed25519Corretto implements SignatureScheme {
 
     private static final byte[] PRIVATE_PREFIX = HexFormat.of().parseHex("302e020100300506032b657004220420");
 
+    /** The library takes no longer messages. Bouncy Castle signs and verifies those. */
+    private static final int MAX_MESSAGE_BYTES = 1 << 20;
+
     private final SignatureScheme keys = SignatureScheme.named(SignatureScheme.DEFAULT);
-    /** One for each thread: they are not thread-safe. */
-    private final ThreadLocal<Signature> signatures = ThreadLocal.withInitial(Ed25519Corretto::signature);
 
     /** Why the library does not run on this machine; empty if it does. */
     public static Optional<String> obstacle() {
@@ -71,6 +75,7 @@ public final class Ed25519Corretto implements SignatureScheme {
         PublicKey publicKey = publicKey(key);
         java.security.PrivateKey secret = decode(
                 factory -> factory.generatePrivate(new PKCS8EncodedKeySpec(concat(PRIVATE_PREFIX, key.encoded()))));
+        Engines engines = new Engines();
         return new Signer() {
             @Override
             public PublicKey publicKey() {
@@ -79,11 +84,18 @@ public final class Ed25519Corretto implements SignatureScheme {
 
             @Override
             public byte[] sign(byte[] message) {
+                if (message.length > MAX_MESSAGE_BYTES) {
+                    byte[] signature = new byte[signatureLength()];
+                    Ed25519.sign(key.encoded().unsafeArray(), 0, message, 0, message.length, signature, 0);
+                    return signature;
+                }
                 try {
-                    Signature signature = signatures.get();
-                    signature.initSign(secret);
-                    signature.update(message);
-                    return signature.sign();
+                    Signature engine = engines.take();
+                    engine.initSign(secret);
+                    engine.update(message);
+                    byte[] signature = engine.sign();
+                    engines.giveBack(engine, message.length);
+                    return signature;
                 } catch (GeneralSecurityException e) {
                     throw new IllegalStateException("a checked key has to sign", e);
                 }
@@ -96,6 +108,7 @@ public final class Ed25519Corretto implements SignatureScheme {
         keys.verifier(usual(key));
         java.security.PublicKey decoded =
                 decode(factory -> factory.generatePublic(new X509EncodedKeySpec(concat(PUBLIC_PREFIX, key.encoded()))));
+        Engines engines = new Engines();
         return new SignatureVerifier() {
             @Override
             public PublicKey publicKey() {
@@ -104,11 +117,18 @@ public final class Ed25519Corretto implements SignatureScheme {
 
             @Override
             public boolean verify(byte[] message, byte[] signature) {
+                if (signature.length != signatureLength()) {
+                    return false;
+                } else if (message.length > MAX_MESSAGE_BYTES) {
+                    return Ed25519.verify(signature, 0, key.encoded().unsafeArray(), 0, message, 0, message.length);
+                }
                 try {
-                    Signature verifying = signatures.get();
-                    verifying.initVerify(decoded);
-                    verifying.update(message);
-                    return signature.length == signatureLength() && verifying.verify(signature);
+                    Signature engine = engines.take();
+                    engine.initVerify(decoded);
+                    engine.update(message);
+                    boolean isValid = engine.verify(signature);
+                    engines.giveBack(engine, message.length);
+                    return isValid;
                 } catch (SignatureException e) {
                     return false;
                 } catch (GeneralSecurityException e) {
@@ -144,18 +164,33 @@ public final class Ed25519Corretto implements SignatureScheme {
     private static <K> K decode(Decoding<K> decoding) throws InvalidKeyException {
         requireLibrary();
         try {
-            // The platform's: the library has none unless a system property asks for it, and takes these.
-            return decoding.by(KeyFactory.getInstance(ALGORITHM));
+            return decoding.by(keyFactory());
         } catch (GeneralSecurityException e) {
             throw new InvalidKeyException("not a valid Ed25519 key: " + e.getMessage());
         }
     }
 
-    private static Signature signature() {
-        try {
-            return Signature.getInstance(ALGORITHM, AmazonCorrettoCryptoProvider.INSTANCE);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the library has Ed25519", e);
+    /** The library has none unless a system property asks for it. It takes the platform's keys, but not Bouncy Castle's. */
+    private static KeyFactory keyFactory() throws GeneralSecurityException {
+        return KeyFactory.getInstance(ALGORITHM, "SunEC");
+    }
+
+    /** Those of one key. An engine serves one thread at a time, and decodes a key again whenever it gets another. */
+    private static final class Engines {
+        /** An engine keeps a buffer as large as its longest message, and there may be thousands of keys. */
+        private static final int MAX_KEPT_BYTES = 2048;
+
+        private final AtomicReference<Signature> idle = new AtomicReference<>();
+
+        Signature take() throws GeneralSecurityException {
+            Signature engine = idle.getAndSet(null);
+            return engine != null ? engine : Signature.getInstance(ALGORITHM, AmazonCorrettoCryptoProvider.INSTANCE);
+        }
+
+        void giveBack(Signature engine, int messageBytes) {
+            if (messageBytes <= MAX_KEPT_BYTES) {
+                idle.set(engine);
+            }
         }
     }
 

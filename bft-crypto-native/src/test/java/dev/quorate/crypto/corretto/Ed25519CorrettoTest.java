@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.Ed25519Accelerator;
 import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.Plugins;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
@@ -16,6 +18,7 @@ import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -24,6 +27,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,16 +53,45 @@ class Ed25519CorrettoTest {
                         + Ed25519Corretto.obstacle().orElseThrow());
     }
 
-    @Test
-    void signsAsTheUsualSchemeDoes() throws Exception {
-        for (int length = 0; length < 200; length++) {
-            byte[] message = new byte[length];
-            byte[] signature = scheme.signer(key).sign(message);
+    /** A request of the default {@code maxOperationBytes} is longer than the library takes. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 63, 64, 127, 128, 2048, 2049, 1 << 20, (1 << 20) + 1, 10 << 20})
+    void signsAsBouncyCastleDoes(int length) throws Exception {
+        byte[] message = new byte[length];
+        byte[] expected = new byte[scheme.signatureLength()];
+        Ed25519.sign(key.encoded().toArray(), 0, message, 0, length, expected, 0);
 
-            assertThat(signature).hasSize(scheme.signatureLength());
-            assertThat(signature).isEqualTo(USUAL.signer(key).sign(message));
-            assertThat(verifier().verify(message, signature)).isTrue();
+        assertThat(scheme.signer(key).sign(message)).isEqualTo(expected);
+        assertThat(verifier().verify(message, expected)).isTrue();
+        assertThat(verifier().verify(new byte[length + 1], expected)).isFalse();
+    }
+
+    @Test
+    void worksInAnApplicationThatPutsBouncyCastleFirst() throws Exception {
+        Security.insertProviderAt(new BouncyCastleProvider(), 1);
+        try {
+            assertThat(verifier().verify(MESSAGE, scheme.signer(key).sign(MESSAGE)))
+                    .isTrue();
+        } finally {
+            Security.removeProvider(BouncyCastleProvider.PROVIDER_NAME);
         }
+    }
+
+    @Test
+    void theDefaultSchemeFindsIt() {
+        assertThat(Plugins.of(Ed25519Accelerator.class)).singleElement().isInstanceOf(CorrettoAccelerator.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "17, -Xmx1g, false",
+        "24, -Xmx1g, false",
+        "17, -XX:GCLockerRetryAllocationCount=1000, true",
+        "25, -Xmx1g, true"
+    })
+    void acceleratesOnlyWhereAllocationsWaitForIt(int javaVersion, String option, boolean loads) {
+        assertThat(new CorrettoAccelerator(javaVersion, List.of(option)).load().isPresent())
+                .isEqualTo(loads);
     }
 
     @Test
@@ -90,15 +124,22 @@ class Ed25519CorrettoTest {
     }
 
     /**
-     * Implementations disagree about signatures that only a faulty signer makes: the usual scheme accepts both. If a new version of
-     * the library fails here, it must not verify under the old name.
+     * Implementations disagree about signatures that only a faulty signer makes. If a new version of the library fails here, it
+     * must not verify under the old name. If it accepts what Bouncy Castle refuses, it must not be an accelerator either.
      */
-    @ParameterizedTest(name = "R is {0}: {2}")
+    @ParameterizedTest(name = "R is {0}")
     @CsvSource({
-        "zero,       0100000000000000000000000000000000000000000000000000000000000000, true",
-        "of order 8, 26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05, false"
+        "zero,             0100000000000000000000000000000000000000000000000000000000000000, true,  true",
+        "of order 2,       ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f, false, true",
+        "of order 4,       0000000000000000000000000000000000000000000000000000000000000000, false, true",
+        "of order 8,       26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05, false, true",
+        "zero with a sign, 0100000000000000000000000000000000000000000000000000000000000080, false, false",
+        "zero as p+1,      eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f, false, false",
+        "both of these,    eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff, false, false",
+        "of order 4 as p,  edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f, false, false"
     })
-    void judgesCraftedSignaturesAsEver(String name, String encodedR, boolean accepted) throws Exception {
+    void judgesCraftedSignaturesAsEver(String name, String encodedR, boolean accepted, boolean byBouncyCastle)
+            throws Exception {
         byte[] r = HexFormat.of().parseHex(encodedR);
         byte[] scalar = Arrays.copyOf(sha512(key.encoded().toArray()), 32);
         scalar[0] &= (byte) 0xf8;
@@ -108,9 +149,21 @@ class Ed25519CorrettoTest {
         byte[] signature = Arrays.copyOf(r, 64);
         System.arraycopy(s, 0, signature, 32, Math.min(32, s.length));
 
-        assertThat(USUAL.verifier(USUAL.publicKey(key)).verify(MESSAGE, signature))
-                .isTrue();
+        byte[] publicKey = scheme.publicKey(key).encoded().toArray();
+        assertThat(Ed25519.verify(signature, 0, publicKey, 0, MESSAGE, 0, MESSAGE.length))
+                .isEqualTo(byBouncyCastle);
         assertThat(verifier().verify(MESSAGE, signature)).as(name).isEqualTo(accepted);
+    }
+
+    @Test
+    void refusesEverySThatIsNotReduced() throws Exception {
+        byte[] signature = scheme.signer(key).sign(MESSAGE);
+        BigInteger reduced = littleEndian(Arrays.copyOfRange(signature, 32, 64));
+
+        for (BigInteger s = reduced.add(ORDER); s.bitLength() <= 256; s = s.add(ORDER)) {
+            System.arraycopy(reversed(s.toByteArray()), 0, signature, 32, 32);
+            assertThat(verifier().verify(MESSAGE, signature)).isFalse();
+        }
     }
 
     @Test

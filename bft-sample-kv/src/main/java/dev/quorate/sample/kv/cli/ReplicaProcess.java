@@ -30,6 +30,13 @@ final class ReplicaProcess {
     static final List<String> FULL_SPEED =
             List.of("-XX:MaxInlineLevel=4", "-XX:InlineSmallCode=500", "-XX:FreqInlineSize=80");
 
+    /** Java options that native signatures need, as in the {@code kv} script. */
+    private static final List<String> NATIVE = List.of(
+            "--enable-native-access=ALL-UNNAMED",
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:GCLockerRetryAllocationCount=1000");
+
     /** The archive of classes that this process was started with, if any. */
     private static final List<String> ARCHIVE = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .filter(option -> option.startsWith("-XX:SharedArchiveFile=") || option.startsWith("-Xlog:"))
@@ -52,6 +59,7 @@ final class ReplicaProcess {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(javaOptions);
+        command.addAll(NATIVE);
         command.addAll(ARCHIVE);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         command.addAll(

@@ -1,0 +1,69 @@
+package dev.quorate.crypto.corretto;
+
+import dev.quorate.crypto.Ed25519Accelerator;
+import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.Signer;
+import java.lang.management.ManagementFactory;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has the default scheme use native code where that runs, unless the system property {@code quorate.native} is {@code false}.
+ *
+ * <p>The library accepts a signature only if S is reduced and R is the canonical encoding of [S]B - [k]A. The default scheme
+ * checks the same equation multiplied by the cofactor, which follows from it (RFC 8032, section 5.1.7).
+ */
+public final class CorrettoAccelerator implements Ed25519Accelerator {
+    private static final Logger LOG = LoggerFactory.getLogger(CorrettoAccelerator.class);
+
+    private static final String RETRIES = "-XX:GCLockerRetryAllocationCount=";
+
+    private final int javaVersion;
+    private final List<String> javaOptions;
+
+    public CorrettoAccelerator() {
+        this(Runtime.version().feature(), ManagementFactory.getRuntimeMXBean().getInputArguments());
+    }
+
+    CorrettoAccelerator(int javaVersion, List<String> javaOptions) {
+        this.javaVersion = javaVersion;
+        this.javaOptions = javaOptions;
+    }
+
+    @Override
+    public Optional<SignatureScheme> load() {
+        if ("false".equalsIgnoreCase(System.getProperty("quorate.native"))) {
+            return Optional.empty();
+        }
+        // The library holds off the garbage collector while it works. An older Java then gives up an allocation after
+        // two retries, with an OutOfMemoryError that a flood of large requests could provoke.
+        if (javaVersion < 25 && javaOptions.stream().noneMatch(option -> option.startsWith(RETRIES))) {
+            return without("before Java 25, it needs -XX:+UnlockDiagnosticVMOptions " + RETRIES + "1000");
+        }
+        try {
+            SignatureScheme scheme = new Ed25519Corretto();
+            tryOut(scheme);
+            LOG.info("Signatures use native code");
+            return Optional.of(scheme);
+        } catch (InvalidKeyException | RuntimeException | LinkageError e) {
+            return without(e.getMessage());
+        }
+    }
+
+    private static Optional<SignatureScheme> without(String reason) {
+        LOG.warn("Signatures are slower without native code: {}. -Dquorate.native=false avoids this warning", reason);
+        return Optional.empty();
+    }
+
+    private static void tryOut(SignatureScheme scheme) throws InvalidKeyException {
+        Signer signer = scheme.signer(scheme.generate(new SecureRandom()));
+        byte[] message = {1};
+        if (!scheme.verifier(signer.publicKey()).verify(message, signer.sign(message))) {
+            throw new IllegalStateException("it refuses its own signature");
+        }
+    }
+}
