@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * One run: a phase with faults, in which everything has to be safe; then the faults heal, except those of the faulty
@@ -56,26 +57,21 @@ final class Run {
         cluster.start();
         runUntil(plan.faultPhaseNanos(), () -> false);
         heal();
-        Optional<String> undone = finish();
-        if (undone.isPresent() && !cluster.hasLostState() && cluster.restartStranded()) {
-            undone = finish();
+        long patience = excuse().isPresent() ? EXCUSED_NANOS : patience();
+        if (!clientsFinish(patience)) {
+            complain(this::unfinished);
+        } else if (!replicasCatchUp() && !(cluster.restartStranded() && replicasCatchUp())) {
+            complain(this::uneven);
         }
-        undone.ifPresent(this::complain);
         sampleAll();
         world.finish();
     }
 
-    /** Runs until clients have their results and replicas have caught up; otherwise says what is left. */
-    private Optional<String> finish() {
-        if (!clientsFinish(excuse().isPresent() ? EXCUSED_NANOS : patience())) {
-            return Optional.of(unfinished());
-        }
+    private boolean replicasCatchUp() {
         long farthest = core().stream().mapToLong(this::executed).max().orElse(0);
-        boolean level = runUntil(world.now() + CATCH_UP_NANOS, this::replicasAreLevel);
         // Faulty clients go on asking, so that some replica may be behind at any time.
-        return !level && core().stream().anyMatch(replica -> executed(replica) < farthest)
-                ? Optional.of(uneven())
-                : Optional.empty();
+        return runUntil(world.now() + CATCH_UP_NANOS, this::replicasAreLevel)
+                || core().stream().allMatch(replica -> executed(replica) >= farthest);
     }
 
     /** A primary that is as slow as it may be is not replaced: what clients asked for before takes longer then. */
@@ -176,14 +172,14 @@ final class Run {
         return Optional.empty();
     }
 
-    private void complain(String what) {
+    private void complain(Supplier<String> what) {
         Optional<String> excuse = cluster.hasLostState()
                 ? Optional.of("only faulty and removed replicas had the last state of an epoch")
                 : excuse();
         if (excuse.isPresent()) {
             world.coverage().count("liveness not demanded: " + excuse.get());
         } else {
-            world.violated(new Violation("liveness", what));
+            world.violated(new Violation("liveness", what.get()));
         }
     }
 

@@ -189,12 +189,14 @@ final class SimCluster implements Operator.Machines {
     }
 
     private boolean isStranded(SimReplica replica) {
-        return replica.config()
-                .filter(known -> known.epoch().number() < config().epoch().number())
-                .map(known -> new Places(known).all())
-                .filter(known ->
-                        correctReplicas().stream().noneMatch(other -> other != replica && known.contains(other.peer())))
-                .isPresent();
+        return !hasLostState()
+                && replica.config()
+                        .filter(known ->
+                                known.epoch().number() < config().epoch().number())
+                        .map(known -> new Places(known).all())
+                        .filter(known -> correctReplicas().stream()
+                                .noneMatch(other -> other != replica && known.contains(other.peer())))
+                        .isPresent();
     }
 
     private static boolean isAdmitted(ClusterConfig config, ClientId id) {
