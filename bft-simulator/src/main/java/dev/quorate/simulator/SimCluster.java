@@ -157,9 +157,11 @@ final class SimCluster implements Operator.Machines {
     }
 
     private long faultyAmong(List<Peer> members) {
-        return plan.faulty().stream()
-                .filter(faulty -> members.contains(new Peer.OfReplica(faulty.id())))
-                .count();
+        return members.stream().filter(this::isFaulty).count();
+    }
+
+    private boolean isFaulty(Peer member) {
+        return plan.faulty().stream().anyMatch(faulty -> member.equals(new Peer.OfReplica(faulty.id())));
     }
 
     /**
@@ -181,7 +183,7 @@ final class SimCluster implements Operator.Machines {
 
     private long untrustedAmong(List<Peer> members) {
         return members.stream()
-                .filter(member -> faultyAmong(List.of(member)) > 0
+                .filter(member -> isFaulty(member)
                         || plan.faults().stream()
                                 .anyMatch(fault -> fault.kind() == Fault.Kind.WRONG_CLOCK
                                         && fault.group().contains(member)))
@@ -246,8 +248,21 @@ final class SimCluster implements Operator.Machines {
                     >= inForce.protocol().quorum(inForce.n());
             tooManyWrongClocks |= untrustedAmong(new Places(config).all()) > config.f();
             inForce = config;
+            handOut(config);
         }
         activeClients.removeIf(client -> !isAdmitted(config, client.id()));
+    }
+
+    /** Some replicas find the new file at their next start, as in a folder that a correct replica keeps up to date. */
+    private void handOut(ClusterConfig config) {
+        if (correctReplicas().stream().anyMatch(replica -> replica.config().equals(Optional.of(config)))) {
+            Randomness random = world.seed().stream("files", config.epoch().code());
+            new Places(config)
+                    .all().stream()
+                            .flatMap(member -> replica(member).stream())
+                            .filter(replica -> random.chance(0.3))
+                            .forEach(replica -> replica.give(config));
+        }
     }
 
     @Override

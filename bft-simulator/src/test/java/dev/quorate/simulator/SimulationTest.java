@@ -120,6 +120,12 @@ final class SimulationTest {
                 .requireHolds();
     }
 
+    /** A replica restarts with a newer cluster.yaml than its store has. It once used its counter a second time. */
+    @Test
+    void aTrustedCounterDoesNotGoBackWithANewerFile() {
+        Simulation.ofRegisters().protocol(Protocol.MINBFT).manyChanges().run(45).requireHolds();
+    }
+
     /** Both other replicas are replaced while it is cut off. */
     @Test
     void whoKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {

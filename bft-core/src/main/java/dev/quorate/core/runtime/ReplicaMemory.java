@@ -9,7 +9,6 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType.Proof;
-import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.minbft.EarlierRelease;
 import dev.quorate.core.smr.Effect;
@@ -37,6 +36,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigIdentity;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
@@ -178,7 +178,6 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
             String cell = Handovers.isRenewal(end.handover().message()) ? RENEWAL : HANDOVER;
             long number = end.handover().envelope().membershipEpoch() % Handovers.KEPT;
             group.add(new LogEntry.Cell(cell + number, end.handover().frame()));
-            newestOwn(end.memory().records(), next.self()).ifPresent(counter -> group.add(cell(counter)));
             group.addAll(
                     inForce(next.config(), !Handovers.isRenewal(end.handover().message())));
             // Behind the configuration: in the epoch that has ended they would make no sense.
@@ -194,15 +193,6 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
             }
         }
         membership = next;
-    }
-
-    /** The last counter of its USIG that a replica takes along into another epoch. */
-    private static Optional<KnownCounter> newestOwn(List<Verified<? extends Message>> records, ReplicaId self) {
-        return records.stream()
-                .filter(record -> record.message() instanceof MinPast past
-                        && past.replica().equals(self))
-                .map(record -> new KnownCounter(record.ui().epoch(), record.ui().counter()))
-                .max(LATER);
     }
 
     /**
@@ -293,22 +283,33 @@ public final class ReplicaMemory implements EffectQueue.Store, Closeable {
     /**
      * What the store knows of this replica's USIG; empty if it knows nothing. Call before {@link #recover}, which
      * forgets it.
+     *
+     * @param validator finds its own records among those of earlier epochs, in which it may have had another id
      */
+    public Optional<KnownCounter> knownCounter(MessageValidator validator) {
+        Stream<KnownCounter> earlier = frames().filter(this::isOfEarlierEpoch)
+                .flatMap(frame -> ownPast(frame, validator).stream())
+                .map(past -> counterOf(past.ui()));
+        return Stream.concat(knownCounter().stream(), earlier).max(LATER);
+    }
+
+    /** The same without the records of earlier epochs: only in the first epoch may a USIG go on from this. */
     public Optional<KnownCounter> knownCounter() {
-        Optional<KnownCounter> known = Optional.ofNullable(recovered.cells().get(USIG))
-                .map(cell -> ByteBuffer.wrap(cell.unsafeArray()))
+        Stream<KnownCounter> noted = Stream.ofNullable(recovered.cells().get(USIG))
+                .map(Bytes::unsafeBuffer)
                 .map(cell -> new KnownCounter(cell.getLong(), cell.getLong()));
-        for (LogEntry.Logged record : recovered.records()) {
-            if (isOfEarlierEpoch(record.bytes())) {
-                continue; // In which this replica may have had another id.
-            }
-            Optional<KnownCounter> said = Envelope.uiOf(record.bytes(), membership.self())
-                    .map(ui -> new KnownCounter(ui.epoch(), ui.counter()));
-            if (said.isPresent() && (known.isEmpty() || LATER.compare(said.get(), known.get()) > 0)) {
-                known = said;
-            }
-        }
-        return known;
+        Stream<KnownCounter> said = frames().filter(frame -> !isOfEarlierEpoch(frame))
+                .flatMap(frame -> Envelope.uiOf(frame, membership.self()).stream())
+                .map(ReplicaMemory::counterOf);
+        return Stream.concat(noted, said).max(LATER);
+    }
+
+    private Stream<Bytes> frames() {
+        return recovered.records().stream().map(LogEntry.Logged::bytes);
+    }
+
+    private static KnownCounter counterOf(UniqueIdentifier ui) {
+        return new KnownCounter(ui.epoch(), ui.counter());
     }
 
     /**

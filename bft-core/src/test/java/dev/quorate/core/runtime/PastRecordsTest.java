@@ -73,9 +73,27 @@ class PastRecordsTest {
     /** With the validator of the epoch in which the replica is. */
     private static List<Verified<? extends Message>> recover(ReplicaMemory memory, List<Bytes> ownTail)
             throws StoreException {
+        return memory.recover(validator(memory), ownTail).records();
+    }
+
+    private static MessageValidator validator(ReplicaMemory memory) {
         ClusterConfig config = memory.membership().config();
-        return memory.recover(new MessageValidator(config, new MinBftRules(config), TestUsigs.VERIFIER), ownTail)
-                .records();
+        return new MessageValidator(config, new MinBftRules(config), TestUsigs.VERIFIER);
+    }
+
+    /** The others have ended the epoch without it. Its counter would otherwise certify 1 to 3 again. */
+    @Test
+    void aReplicaThatStartsWithANewerFileKnowsItsCounter() throws StoreException {
+        Sealer other = first.replicaSealer(2);
+        try (ReplicaMemory memory = start()) {
+            persist(memory, said);
+            persist(memory, List.of(leave(other, 2, 1), leave(other, 2, 2), leave(other, 2, 3), leave(other, 2, 4)));
+        }
+        epochs.change(3);
+        try (ReplicaMemory memory =
+                ReplicaMemory.open(FileStore.in(directory), epochs.now().config(), SELF, false)) {
+            assertThat(memory.knownCounter(validator(memory))).contains(new KnownCounter(0, 3));
+        }
     }
 
     @Test
@@ -85,7 +103,7 @@ class PastRecordsTest {
             end(memory, renewal, pasts());
         }
         try (ReplicaMemory memory = start()) {
-            assertThat(memory.knownCounter()).contains(new KnownCounter(0, 3));
+            assertThat(memory.knownCounter(validator(memory))).contains(new KnownCounter(0, 3));
             assertThat(recover(memory, List.of())).isEqualTo(pasts());
         }
     }
@@ -100,6 +118,7 @@ class PastRecordsTest {
             end(memory, renewal, List.of());
         }
         try (ReplicaMemory memory = start()) {
+            assertThat(memory.knownCounter(validator(memory))).contains(new KnownCounter(0, 3));
             assertThat(recover(memory, List.of()))
                     .as("its own only: the others have theirs")
                     .isEqualTo(pasts());

@@ -44,7 +44,7 @@ final class OwnTail {
         if (memory.membership().config().usig().isEmpty() || memory.isAmnesic(bootstrap)) {
             return memory.recover(validator, List.of());
         }
-        long tail = memory.knownCounter()
+        long tail = memory.knownCounter(validator)
                 .map(known -> UniqueIdentifier.firstPlace(known.epoch()) + known.counter() - 1)
                 .orElse(0L);
         List<Bytes> ahead = world.usigs().restarted(self, tail);

@@ -1,5 +1,6 @@
 package dev.quorate.transport.driver;
 
+import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.wire.UiDrafts;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
@@ -35,15 +36,12 @@ final class DraftFile implements AutoCloseable {
     private static final List<String> NAMES = List.of("drafts-0", "drafts-1");
 
     private final Path directory;
-    private final int maxBytes;
     private FileChannel file;
     private int current;
     private int inCurrent;
 
-    /** @param maxBytes of one draft; a longer one in a file is damaged */
-    DraftFile(Path directory, int maxBytes) {
+    DraftFile(Path directory) {
         this.directory = directory;
-        this.maxBytes = maxBytes;
     }
 
     /**
@@ -91,7 +89,8 @@ final class DraftFile implements AutoCloseable {
         try {
             int length = in.readInt();
             int checksum = in.readInt();
-            if (length < 0 || length > maxBytes) {
+            // Not the limit of the configuration: that may have been lowered since.
+            if (length < 0 || length > ReplicaStore.MAX_RECORD_BYTES) {
                 return Optional.empty();
             }
             byte[] bytes = in.readNBytes(length);

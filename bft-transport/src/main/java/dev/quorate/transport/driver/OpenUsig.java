@@ -4,10 +4,12 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.runtime.ReplicaMemory;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.UiDrafts;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -44,7 +46,6 @@ public final class OpenUsig implements AutoCloseable {
     private final UsigProvider provider;
     private final UsigContext context;
     private KnownUsigs all;
-    private final int maxMessageBytes;
     /** Null as long as a replica that has lost its memory has no new one. */
     private Usig own;
 
@@ -60,11 +61,10 @@ public final class OpenUsig implements AutoCloseable {
     private long confirmed;
     private boolean closed;
 
-    private OpenUsig(ReplicaId self, UsigProvider provider, UsigContext context, int maxMessageBytes) {
+    private OpenUsig(ReplicaId self, UsigProvider provider, UsigContext context) {
         this.self = self;
         this.provider = provider;
         this.context = context;
-        this.maxMessageBytes = maxMessageBytes;
     }
 
     /** Makes {@code opened} the replica's USIG. */
@@ -73,7 +73,7 @@ public final class OpenUsig implements AutoCloseable {
         known = inLog;
         if (own.durability() == UsigDurability.DURABLE) {
             Files.createDirectories(context.directory());
-            drafts = Optional.of(new DraftFile(context.directory(), maxMessageBytes));
+            drafts = Optional.of(new DraftFile(context.directory()));
         }
         int half = (own.maxUnconfirmed() - 1) / 2;
         kept = drafts.isPresent() ? Math.min(DraftFile.KEPT, half) : 0;
@@ -106,13 +106,15 @@ public final class OpenUsig implements AutoCloseable {
         OpenUsig open = null;
         try {
             UsigProvider provider = UsigProvider.named(usig.provider());
-            open = new OpenUsig(self, provider, context, config.maxMessageBytes());
+            open = new OpenUsig(self, provider, context);
             open.all = new KnownUsigs(provider, context, usig, id -> List.of()); // Refuses a wrong configuration first.
             boolean remembers = memory.filter(kept -> kept.isAmnesic(bootstrap)).isEmpty();
+            MessageValidator validator = new MessageValidator(config, new MinBftRules(config), open.all);
+            Optional<KnownCounter> inLog = memory.flatMap(kept -> kept.knownCounter(validator));
             if (remembers) {
-                open.open(memory, usig.identity(self), self);
+                open.open(memory, inLog, usig.identity(self));
             } else {
-                refuseUnfit(provider, context, memory);
+                refuseUnfit(provider, context, inLog, memory);
             }
             if (memory.isPresent()) {
                 UsigConfig inForce = memory.get().membership().config().usig().orElseThrow();
@@ -129,9 +131,10 @@ public final class OpenUsig implements AutoCloseable {
     }
 
     /** A USIG that will be renewed needs a place for its counter. Checks this before anything is discarded. */
-    private static void refuseUnfit(UsigProvider provider, UsigContext context, Optional<ReplicaMemory> memory)
+    private static void refuseUnfit(
+            UsigProvider provider, UsigContext context, Optional<KnownCounter> inLog, Optional<ReplicaMemory> memory)
             throws IOException {
-        try (Usig old = open(provider, context, memory.flatMap(ReplicaMemory::knownCounter), memory)) {
+        try (Usig old = open(provider, context, inLog, memory)) {
             if (old.durability() == UsigDurability.LOG) {
                 requireSyncedLog(memory, context.directory());
             }
@@ -140,8 +143,8 @@ public final class OpenUsig implements AutoCloseable {
         }
     }
 
-    private void open(Optional<ReplicaMemory> memory, UsigIdentity expected, ReplicaId self) throws IOException {
-        Optional<KnownCounter> inLog = memory.flatMap(ReplicaMemory::knownCounter);
+    private void open(Optional<ReplicaMemory> memory, Optional<KnownCounter> inLog, UsigIdentity expected)
+            throws IOException {
         Usig opened = open(provider, context, inLog, memory);
         try {
             boolean lost = opened.durability() == UsigDurability.VOLATILE

@@ -9,6 +9,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
@@ -29,6 +30,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
@@ -165,6 +167,20 @@ class OpenUsigTest {
         }
     }
 
+    /** The limits may have been lowered since. */
+    @Test
+    void aDraftThatIsLongerThanAnyMessageHidesNoLaterOne() throws Exception {
+        make(Map.of());
+        List<Bytes> said;
+        try (OpenUsig usig = open()) {
+            usig.forReplica().drafts().note(Bytes.wrap(new byte[config.maxMessageBytes() + 1]));
+            said = say(usig, 1, 3);
+        }
+        try (OpenUsig usig = open()) {
+            assertThat(usig.recovered()).isEqualTo(said);
+        }
+    }
+
     @Test
     void aVolatileCounterKeepsNothing() throws Exception {
         make(Map.of("counter", "volatile"));
@@ -295,6 +311,21 @@ class OpenUsigTest {
                 assertThat(usig.counter()).isEqualTo(new KnownCounter(0, 2L * life));
                 keep(memory, usig, say(usig, 2 * life + 1, 2 * life + 2), new SequenceNumber(life));
             }
+        }
+    }
+
+    @Test
+    void aCounterInTheLogGoesOnThereAlsoWithANewerConfiguration() throws Exception {
+        make(Map.of("counter", "log"));
+        try (ReplicaMemory memory = memory(Durability.SYNC);
+                OpenUsig usig = start(memory)) {
+            keep(memory, usig, say(usig, 1, 3), new SequenceNumber(1));
+        }
+        Bytes renewal = Renewal.of(config).encode();
+        config = config.followedBy(renewal, new SequenceNumber(64), Digest.sha256(renewal));
+        try (ReplicaMemory memory = memory(Durability.SYNC);
+                OpenUsig usig = start(memory)) {
+            assertThat(usig.counter()).isEqualTo(new KnownCounter(0, 3));
         }
     }
 
