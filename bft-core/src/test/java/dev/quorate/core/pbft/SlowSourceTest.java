@@ -25,6 +25,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -54,6 +55,9 @@ class SlowSourceTest {
     private long othersHaveFrom;
     /** The last state that was asked for. */
     private long target;
+
+    /** Those of 0 and 1 that answer nothing but the question for the manifest. */
+    private Set<ReplicaId> cutOff = Set.of();
 
     private int tick;
     private int lastAskedOfOthers;
@@ -114,6 +118,38 @@ class SlowSourceTest {
         assertThat(target).isEqualTo(88);
     }
 
+    /** Without replica 2, no newer checkpoint may come. At this pace the state would take 480 intervals. */
+    @Test
+    @DisplayName("T5 sources that were silent once are asked again, although one that is slow goes on")
+    void t5TheOthersWereSilentOnce() {
+        cutOff = Set.of(new ReplicaId(0), new ReplicaId(1));
+        begin(9);
+        while (!complete && tick < 400) {
+            tick();
+            if (tick == 100) {
+                cutOff = Set.of();
+            }
+            if (tick % 8 == 0 && !heldBack.isEmpty()) {
+                answer(SLOW, heldBack.removeLast());
+            }
+        }
+        assertThat(complete).isTrue();
+    }
+
+    @Test
+    @DisplayName("T5 a transfer that has taken long does not go on asking dead sources for its last part")
+    void t5OnlyOneSourceComesBackLate() {
+        cutOff = Set.of(new ReplicaId(0), new ReplicaId(1));
+        begin(0);
+        while (!complete && tick < 1000) {
+            tick();
+            if (tick == 250) {
+                cutOff = Set.of(new ReplicaId(0));
+            }
+        }
+        assertThat(complete).isTrue();
+    }
+
     /** A checkpoint becomes stable that replica 2 is far from. The first answers are that nobody has that state. */
     private void begin(int refused) {
         refusals = refused;
@@ -153,7 +189,7 @@ class SlowSourceTest {
         }
         if (source.equals(SLOW) && part != 0) {
             heldBack.add(part);
-        } else {
+        } else if (part == 0 || !cutOff.contains(source)) {
             lastAskedOfOthers = source.equals(SLOW) ? lastAskedOfOthers : tick;
             answer(source, part);
         }

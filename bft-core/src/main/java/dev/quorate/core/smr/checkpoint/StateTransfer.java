@@ -41,9 +41,9 @@ import java.util.TreeSet;
  * status interval has its parts given to others. A peer that answers only a few requests must not stall the transfer,
  * because the others keep the state only while they are asked for parts. So once every missing chunk has been
  * requested, overdue ones are also requested from other peers. If the others move on, so that nobody has the target any
- * more, the transfer goes on with the next stable checkpoint and keeps the chunks that are the same there. It also
- * moves on after {@value HeldStates#LONGEST_WAIT_TICKS} ticks if at most {@code f} peers still have the target: they
- * may be faulty, and trickle parts for ever. If no peer answers, the timeout grows.
+ * more, the transfer goes on with the next stable checkpoint and keeps the chunks that are the same there. If at most
+ * {@code f} peers still serve the target after {@value HeldStates#LONGEST_WAIT_TICKS} ticks, all are asked again, for the
+ * newest one: those few may be faulty, and trickle parts for ever. If no peer answers, the timeout grows.
  *
  * <p>Bound: {@value #PARTS_FOR_EACH_PEER} parts are requested from each peer at a time. A part is requested from at
  * most one more peer per timeout, so that slow links do not carry everything many times.
@@ -403,7 +403,10 @@ public final class StateTransfer {
     private void giveUpIfHopeless() {
         int left = n - 1 - useless.size() - liars.size();
         boolean tooLong = tick - targetSince >= HeldStates.LONGEST_WAIT_TICKS;
-        if (left == 0 || (left < weakQuorum && tooLong && hasNewer())) {
+        if (left == 0 || (left < weakQuorum && tooLong)) {
+            if (tooLong) {
+                targetSince = tick; // Or a dead peer would be given the last part again at each timeout.
+            }
             useless.clear();
             askedForManifest.clear();
             patienceTicks = Math.min(2 * patienceTicks, LONGEST_PATIENCE_TICKS);
