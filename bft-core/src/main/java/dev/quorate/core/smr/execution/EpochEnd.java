@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -18,6 +19,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -134,8 +136,11 @@ public class EpochEnd {
         return end;
     }
 
-    private static Result refused(String reason) {
-        return Result.refused(Bytes.wrap(reason.getBytes(StandardCharsets.UTF_8)));
+    /** Clients drop a reason that is longer than any result may be. */
+    private Result refused(String reason) {
+        byte[] text = reason.getBytes(StandardCharsets.UTF_8);
+        int length = Math.min(text.length, config.limits().get(Limit.MAX_RESULT_BYTES));
+        return Result.refused(Bytes.wrap(Arrays.copyOf(text, length)));
     }
 
     /** Where the epoch ends; 0 if that is not known. */

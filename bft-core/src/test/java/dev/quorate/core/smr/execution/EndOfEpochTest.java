@@ -12,7 +12,9 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Result.Outcome;
+import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -137,5 +139,17 @@ class EndOfEpochTest {
         assertThat(change(first, 3)).isEqualTo(Outcome.OK);
         assertThat(first.copy().handover()).isEqualTo(first.handover());
         assertEndsAt(0, first.next());
+    }
+
+    /** A client would drop the reply, and its administrator would get a timeout. */
+    @Test
+    void theReasonOfARefusalIsNoLongerThanAnyResult() {
+        TestCluster terse =
+                TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults().with(Limit.MAX_RESULT_BYTES, 8));
+
+        Result result = new Replicated(terse, terse.config()).end.execute(Bytes.EMPTY, new SequenceNumber(1));
+
+        assertThat(result.outcome()).isEqualTo(Outcome.REFUSED);
+        assertThat(result.value().length()).isEqualTo(8);
     }
 }
