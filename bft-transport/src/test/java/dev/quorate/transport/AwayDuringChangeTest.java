@@ -10,9 +10,12 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Identity;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.wire.Envelope;
@@ -67,6 +70,40 @@ class AwayDuringChangeTest {
                 change -> change.moveReplica(new ReplicaId(1), "127.0.0.1", TestPorts.next())
                         .moveReplica(new ReplicaId(2), "127.0.0.1", TestPorts.next())
                         .moveReplica(new ReplicaId(3), "127.0.0.1", TestPorts.next()));
+    }
+
+    /** Each epoch begins with replica 0 as its primary. No timer helps here, and only one replica sends a result whole. */
+    @Test
+    void nobodyWaitsInTheNextEpochForAReplicaThatIsDown() throws Exception {
+        Limits patient = Limits.defaults()
+                .with(Limit.VIEW_TIMEOUT, 600_000)
+                .with(Limit.CLIENT_RETRY, 600_000)
+                .with(Limit.CLIENT_TIMEOUT, 3_600_000)
+                .with(Limit.WHOLE_REPLY_BYTES, 0);
+        LocalCluster cluster = LocalCluster.of(4, 1, patient);
+        List<Replica> replicas = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            replicas.add(start(cluster, i, cluster.config()));
+        }
+        List<Identity> keys = List.of(cluster.replica(1), cluster.replica(2), cluster.replica(3));
+        try (BftClient client = cluster.connect(0)) {
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> replicas.stream()
+                            .map(Replica::status)
+                            .allMatch(each -> each.connectedReplicas().size() == 3 && each.connectedClients() == 1));
+            client.invoke(Counter.add(1)).get(20, TimeUnit.SECONDS);
+            replicas.get(0).close();
+            ClusterConfig next =
+                    ClusterChange.of(cluster.config()).fastReads(true).next();
+            client.change(SignedChange.of(cluster.config(), next, keys)).get(20, TimeUnit.SECONDS);
+
+            for (int sum = 2; sum < 10; sum++) {
+                assertThat(client.invoke(Counter.add(1)).get(20, TimeUnit.SECONDS))
+                        .isEqualTo(Counter.add(sum));
+            }
+        } finally {
+            replicas.forEach(Replica::close);
+        }
     }
 
     /** The key may be stolen, and later configurations are none of the thief's business. */

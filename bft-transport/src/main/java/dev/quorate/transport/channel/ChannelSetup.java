@@ -112,6 +112,11 @@ public record ChannelSetup(
         return self instanceof Peer.OfClient ? limits.clientIdleTimeout() : limits.idleTimeout();
     }
 
+    /** The pauses between attempts to connect. A replica that has just started waits for its peers to dial, so they try more often. */
+    BackOff backOff() {
+        return new BackOff(limits.firstRetry(), limits.lastRetry().dividedBy(self instanceof Peer.OfClient ? 1 : 4));
+    }
+
     /** Why a connection should not exist, or not in this direction; empty if it may. */
     Optional<Refusal> unexpected(Peer peer, Optional<Peer> dialled) {
         if (dialled.isPresent()) {

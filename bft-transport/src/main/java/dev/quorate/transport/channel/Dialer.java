@@ -95,7 +95,7 @@ public final class Dialer {
         this.limit = limit;
         this.otherKeys = otherKeys;
         this.resolver = resolver;
-        this.backOff = new BackOff(setup.limits().firstRetry(), setup.limits().lastRetry());
+        this.backOff = setup.backOff();
     }
 
     /** Starts to connect, and returns at once. */

@@ -21,7 +21,7 @@ import java.time.Duration;
  * @param idleTimeout a connection over which nothing came for so long is closed
  * @param clientIdleTimeout the same, on a client's side
  * @param firstRetry how soon a lost connection is dialled again; each failure doubles it
- * @param lastRetry how long that may get
+ * @param lastRetry how long that may get at a client; between replicas a quarter of it
  * @param replica bounds of a channel between replicas, on both sides
  * @param client bounds of a channel between a replica and a client, on the replica's side
  * @param clientSide bounds of the same, on the client's side

@@ -15,9 +15,11 @@ import dev.quorate.transport.channel.Members;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -100,6 +102,16 @@ final class LastingChannels {
                 .filter(replica -> replica.id().compareTo(id) > 0)
                 .toList();
         dialers = dialers.goOn(setup, higher, replica -> new Dialer(loops.next(), setup, replica, new DialLimit(1)));
+    }
+
+    /** Whether an epoch has begun before. */
+    synchronized boolean hasBegun() {
+        return self != null;
+    }
+
+    /** Runs a task on an event loop, unless the channels are closed before. */
+    void after(Duration delay, Runnable task) {
+        ScheduledFuture<?> unused = loops.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** The new address may overlap with the old one, which is free a moment after its listener has closed. */

@@ -3,6 +3,7 @@ package dev.quorate.transport.driver;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.runtime.Handovers;
@@ -108,8 +109,23 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
 
     /** Connects to the other replicas, unless this one has already stopped. */
     synchronized void start(ClusterConfig config) throws IOException {
-        if (!closed) {
-            channels.begin(setup, config, core.id());
+        if (closed) {
+            return;
+        }
+        if (channels.hasBegun()) {
+            channels.after(config.limits().period(Limit.STATUS_INTERVAL), this::reportAbsent);
+        }
+        channels.begin(setup, config, core.id());
+    }
+
+    /** A later epoch has begun in view 0, and its protocol does not know who is down. Clients would wait for a timeout. */
+    private void reportAbsent() {
+        synchronized (replicas) {
+            for (int id = 0; id < replicas.length() && !closed; id++) {
+                if (id != core.id().value() && replicas.get(id) == null) {
+                    loop.post(new Work.Happened(new Event.PeerDisconnected(new ReplicaId(id))), true);
+                }
+            }
         }
     }
 
