@@ -15,7 +15,7 @@ import java.util.Optional;
 final class OrderedStarts {
     /** The primary waits for better starts if these leave more windows of a replica's votes than this. */
     private static final int PRIMARY_WINDOWS = 4;
-    /** For so many status intervals. */
+    /** The primary waits for better starts for at most this many status intervals. */
     private static final int MOST_TICKS = 5;
     /** A backup suspects the primary if more windows of votes are left than this. */
     private static final int BACKUP_WINDOWS = 8;

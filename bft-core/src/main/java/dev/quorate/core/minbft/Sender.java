@@ -93,7 +93,7 @@ final class Sender {
         } else if (isUseless(message)) {
             return false;
         } else if (message instanceof MinNewView begun) {
-            return begun.view().equals(view) && newView.isEmpty() && proposed == null;
+            return begun.view().equals(view) && maySayNewView();
         }
         Vote vote = Vote.in(message, counter).orElseThrow();
         MinPrepare proposal = vote.prepare();

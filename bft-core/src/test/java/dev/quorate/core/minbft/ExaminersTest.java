@@ -195,7 +195,7 @@ final class ExaminersTest extends History {
     }
 
     @Property(tries = 40, seed = "1")
-    void u12NorOnWhereItBeganToRead(@ForAll long seed) {
+    void u12WhatAViewBeginsWithDoesNotDependOnWhereAReplicaJoinedAStream(@ForAll long seed) {
         Machine other = joinInTheMiddle(seed, UnaryOperator.identity());
 
         View last = new View(2);
@@ -206,7 +206,7 @@ final class ExaminersTest extends History {
 
     /** Shows that the comparison can fail. It takes more than f liars. */
     @Example
-    void itDoesIfTheStartsHideTheViewChangesBeforeThem() {
+    void replicasDisagreeOnAViewIfStartsHideEarlierViewChanges() {
         Machine other = joinInTheMiddle(1, start -> new StreamPosition(start.counter(), Optional.empty()));
 
         View last = new View(2);

@@ -31,7 +31,7 @@
  *     - OrderingTest#n8VotesCountOnceTheirPrepareHasItsTurn
  * A13 Replicas find different beginnings for one NEW-VIEW
  *     - ExaminersTest#u5WhatAViewBeginsWithDoesNotDependOnWhoLooks
- *     - ExaminersTest#u12NorOnWhereItBeganToRead
+ *     - ExaminersTest#u12WhatAViewBeginsWithDoesNotDependOnWhereAReplicaJoinedAStream
  *     - ViewChangeTest#u5ANewViewIsJudgedOnceAllIsHandledThatItsQuorumSaid
  *     - StartsTest#v4WhoJoinsAStreamInTheMiddleAcceptsNoNewViewThatOthersMayHaveSeenBefore
  * A14 A stream starts right behind a VIEW-CHANGE

@@ -68,8 +68,8 @@ final class ClientKey {
     }
 
     /**
-     * What to show, one after the other, to a replica that does not know the key: the client may have missed its change. With the
-     * right one it gets a connection, and over that the proof. It signs with none of them before it has that proof.
+     * The keys to try, one after the other, if a replica refuses the current one: the client may have missed a change of its key.
+     * Such a key only opens the connection. The client signs with it once a HANDOVER has proved the change.
      */
     Supplier<ChannelSecurity> inTurn() {
         return new Supplier<>() {

@@ -15,8 +15,8 @@ import dev.quorate.core.wire.Sealer;
 import java.util.function.Supplier;
 
 /**
- * Makes the parts of any replica on whose correctness others rely. A simulation replaces one of them by a broken one, to see that
- * its checkers notice; nothing else has a reason to.
+ * Makes the parts that both protocols share. Only simulations override this: they put in a broken part, and see whether their
+ * checkers notice.
  */
 public class CommonParts {
     public QuorumSystem quorums(ClusterConfig config) {
@@ -27,7 +27,7 @@ public class CommonParts {
         return new SessionTable(limits);
     }
 
-    /** Only MinBFT orders any. */
+    /** Where the streams start. With PBFT, which has no streams, this stays empty. */
     public StreamStarts starts(ClusterConfig config) {
         return new StreamStarts(config, 0);
     }
