@@ -11,7 +11,8 @@ import java.util.List;
  * @param keys their public keys, each once
  */
 public record Administrators(int threshold, List<PublicKey> keys) {
-    static final int MAX_KEYS = 1000;
+    /** The most administrators that a cluster may have. */
+    public static final int MAX_KEYS = 1000;
     /** No administrators: a certificate quorum of the replicas' own keys has to sign a change. */
     public static final Administrators NONE = new Administrators(0, List.of());
 

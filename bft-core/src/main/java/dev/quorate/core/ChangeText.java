@@ -2,10 +2,12 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -36,6 +38,7 @@ public final class ChangeText {
                 lines.add("replica " + replica.number() + " at " + address(replica) + " joins");
             }
         }
+        usigs(before, next, lines);
         clients(before, next, lines);
         for (Limit limit : Limit.values()) {
             int was = before.limits().get(limit);
@@ -55,6 +58,32 @@ public final class ChangeText {
                     + before.f());
         }
         return lines;
+    }
+
+    /** One line for each key that is new, so that whoever signs can ask its owner. */
+    public static List<String> newKeys(ClusterConfig before, ClusterConfig next) {
+        Set<String> known = Set.copyOf(keys(before));
+        return keys(next).stream().filter(line -> !known.contains(line)).toList();
+    }
+
+    private static List<String> keys(ClusterConfig config) {
+        List<String> lines = new ArrayList<>();
+        config.administrators().keys().forEach(key -> lines.add(key("an administrator", key.encoded())));
+        for (ReplicaInfo replica : config.replicas()) {
+            lines.add(key("replica " + replica.number(), replica.key().encoded()));
+            config.usig()
+                    .ifPresent(usigs -> lines.add(key(
+                            "the trusted counter of replica " + replica.number(),
+                            usigs.identity(replica.id()).encode())));
+        }
+        config.clients()
+                .forEach(client -> lines.add(
+                        key("client " + client.id().value(), client.key().encoded())));
+        return lines;
+    }
+
+    private static String key(String whose, Bytes key) {
+        return "key of " + whose + ": " + key.toHex();
     }
 
     /** Where a replica listens, as people write it. */
@@ -79,6 +108,15 @@ public final class ChangeText {
             lines.add("replica " + before.number() + " gets another key");
         }
         return lines;
+    }
+
+    private static void usigs(ClusterConfig before, ClusterConfig next, List<String> lines) {
+        Function<UsigConfig, String> kind = usigs -> usigs.provider() + " " + usigs.settings();
+        if (next.usig().isPresent()
+                && !next.usig().map(kind).equals(before.usig().map(kind))) {
+            lines.add("the trusted counters are of the kind "
+                    + kind.apply(next.usig().get()));
+        }
     }
 
     private static void clients(ClusterConfig before, ClusterConfig next, List<String> lines) {

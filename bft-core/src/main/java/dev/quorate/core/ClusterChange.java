@@ -227,11 +227,12 @@ public final class ClusterChange {
                 administrators,
                 Epoch.planned(inForce.epoch().number() + 1, 0));
         requireSuccessor(inForce, next);
+        require(!clients.isEmpty(), "at least one client has to stay: only clients can send the next change");
         members.forEach(replica -> requireFreeAddress(replica, next));
         return next;
     }
 
-    /** A replica that cannot listen stops. One that moves listens at once, while those that leave still do. */
+    /** A replica stops if its address is taken. One that moves needs its new address at once, so it cannot take that of a replica that is still leaving. A new one can, because it is started later. */
     private void requireFreeAddress(ReplicaInfo replica, ClusterConfig next) {
         Optional<ReplicaInfo> before = inForce.replicaNumbered(replica.number());
         if (before.isPresent() && haveOneAddress(before.get(), replica)) {

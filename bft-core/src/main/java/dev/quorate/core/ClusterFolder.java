@@ -92,23 +92,23 @@ public record ClusterFolder(Path path) {
      * @param threshold how many have to sign a change
      */
     public void addAdministrators(int keys, int threshold) throws IOException {
+        ClusterConfig config = config();
+        List<PublicKey> made = new ArrayList<>();
+        while (made.size() < keys) {
+            made.add(newKey(newAdministratorKey(), config.signatureScheme()));
+        }
         Files.writeString(
                 configFile(),
-                config().withAdministrators(newAdministrators(keys, threshold)).toYaml());
+                config.withAdministrators(new Administrators(threshold, made)).toYaml());
     }
 
-    /** Creates administrator keys. They take effect once the configuration lists them. */
-    public Administrators newAdministrators(int keys, int threshold) throws IOException {
-        String scheme = config().signatureScheme();
-        List<PublicKey> made = new ArrayList<>();
-        int file = 0;
-        while (made.size() < keys) {
-            if (!PrivateFiles.exists(administratorKey(file))) {
-                made.add(newKey(administratorKey(file), scheme));
-            }
-            file++;
+    /** The first file for an administrator's key that is not there yet. */
+    public Path newAdministratorKey() throws IOException {
+        int number = 0;
+        while (PrivateFiles.exists(administratorKey(number))) {
+            number++;
         }
-        return new Administrators(threshold, made);
+        return administratorKey(number);
     }
 
     /**
@@ -312,6 +312,15 @@ public record ClusterFolder(Path path) {
         PrivateKey key = scheme.generate(new SecureRandom());
         KeyFiles.write(file, key);
         return publicKey(scheme, key);
+    }
+
+    /**
+     * The public part of the key in a file.
+     *
+     * @param signatures the cluster's {@link SignatureScheme}
+     */
+    public static PublicKey publicKey(Path file, String signatures) throws IOException {
+        return publicKey(SignatureScheme.named(signatures), Identity.load(file).key());
     }
 
     /** Marks a replica that is about to be added as never started. */

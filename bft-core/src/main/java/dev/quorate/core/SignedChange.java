@@ -87,6 +87,11 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
      */
     public ClusterConfig verify(ClusterConfig inForce) {
         requireSignatures(inForce);
+        return next(inForce);
+    }
+
+    /** The same, whoever has signed so far. */
+    public ClusterConfig next(ClusterConfig inForce) {
         if (configuration.length() > MAX_CONFIGURATION_BYTES) {
             throw new IllegalArgumentException("the configuration has " + configuration.length()
                     + " bytes, and may have " + MAX_CONFIGURATION_BYTES);

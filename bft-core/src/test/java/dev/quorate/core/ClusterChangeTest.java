@@ -184,4 +184,12 @@ class ClusterChangeTest {
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }
+
+    @Test
+    void theLastClientStays() {
+        ClusterChange change = ClusterChange.of(four);
+        four.clients().forEach(client -> change.removeClient(client.id()));
+
+        assertThatThrownBy(change::next).hasMessageContaining("at least one client");
+    }
 }

@@ -1,7 +1,13 @@
 package dev.quorate.operator;
 
 import dev.quorate.core.Administrators;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,14 +27,21 @@ public final class AdminsCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private ChangeOptions options;
+    private ChangeOptions.Risky options;
 
     @Option(
             names = "--admins",
             paramLabel = "K",
-            defaultValue = "1",
-            description = "How many keys to make (default: ${DEFAULT-VALUE}).")
-    private int keys;
+            description = "How many administrators there will be (default: one for each --key, or 1).")
+    private Integer admins;
+
+    @Option(
+            names = "--key",
+            paramLabel = "HEX",
+            converter = HexBytes.class,
+            description = "The public part of a key that '${ROOT-COMMAND-NAME} keys new admin-N.key' made on an"
+                    + " administrator's machine; repeat it for each. The other keys are made here.")
+    private List<Bytes> madeElsewhere = List.of();
 
     @Option(
             names = "--threshold",
@@ -39,10 +52,26 @@ public final class AdminsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        options.carryOut(spec, draft -> {
-            Administrators made = draft.folder().newAdministrators(keys, threshold);
-            draft.change().administrators(made.threshold(), made.keys());
-        });
+        int count = admins != null ? admins : Math.max(1, madeElsewhere.size());
+        if (count < Math.max(1, madeElsewhere.size()) || count > Administrators.MAX_KEYS) {
+            throw CliException.mistake(
+                    "--admins has to be from 1 to " + Administrators.MAX_KEYS + ", and count each --key");
+        }
+        options.carryOut(spec, draft -> draft.change().administrators(threshold, keys(draft, count)));
         return 0;
+    }
+
+    private List<PublicKey> keys(Draft draft, int count) throws IOException {
+        List<PublicKey> keys = new ArrayList<>();
+        for (Bytes key : madeElsewhere) {
+            keys.add(new PublicKey(draft.inForce().signatureScheme(), key));
+        }
+        while (keys.size() < count) {
+            Path file = draft.folder().newAdministratorKey();
+            keys.add(draft.newKey(file, null));
+            spec.commandLine().getOut().println("a new administrator's key: " + file);
+        }
+        spec.commandLine().getOut().println("all earlier keys stop counting");
+        return keys;
     }
 }

@@ -18,14 +18,14 @@ public final class ApplyCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private ChangeOptions.Replacing options;
+    private ChangeOptions.Risky options;
 
     @Parameters(index = "1", paramLabel = "FILE", description = "The signed change.")
     private Path file;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        options.carryOut(spec, SignCommand.read(file));
+        options.carryOut(spec, new ChangeFile(file));
         return 0;
     }
 }

@@ -1,12 +1,12 @@
 package dev.quorate.operator;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -64,8 +64,11 @@ public final class ClientsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
+            if (key != null && numbers.size() > 1) {
+                throw CliException.mistake("--key is for one client");
+            }
             options.carryOut(spec, draft -> {
-                for (int number : numbers.isEmpty() ? List.of(next(draft.inForce())) : numbers) {
+                for (int number : numbers.isEmpty() ? List.of(next(draft)) : numbers) {
                     if (draft.inForce().clientNumbered(number).isPresent()) {
                         throw CliException.mistake("there is a client " + number + " already");
                     }
@@ -78,12 +81,17 @@ public final class ClientsCommand implements Callable<Integer> {
             return 0;
         }
 
-        private static int next(ClusterConfig inForce) {
-            return inForce.clients().stream()
+        /** The key of a client that was revoked may still be here, where the new one would go. */
+        private int next(Draft draft) {
+            int number = draft.inForce().clients().stream()
                             .mapToInt(client -> client.id().value())
                             .max()
                             .orElse(-1)
                     + 1;
+            while (key == null && Files.exists(draft.folder().clientKey(number))) {
+                number++;
+            }
+            return number;
         }
     }
 

@@ -5,8 +5,10 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.operator.cli.StatusProbe;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -30,13 +32,17 @@ final class FolderToShow {
         return inForce(new ClusterFolder(path));
     }
 
-    /** The configuration in force, if the cluster runs; else that in the folder. */
+    /** The configuration in force, if the cluster runs and a client's key is here; else that in the folder. */
     static ClusterConfig inForce(ClusterFolder folder) throws IOException, InterruptedException {
         ClusterConfig known = folder.config();
-        if (known.clients().isEmpty()) {
+        Optional<Integer> here = known.clients().stream()
+                .map(client -> client.id().value())
+                .filter(number -> Files.exists(folder.clientKey(number)))
+                .findFirst();
+        if (here.isEmpty()) {
             return known;
         }
-        try (BftClient client = folder.connect(known.clients().get(0).id().value())) {
+        try (BftClient client = folder.connect(here.get())) {
             StatusProbe.ask(client, PATIENCE);
             return client.cluster();
         }

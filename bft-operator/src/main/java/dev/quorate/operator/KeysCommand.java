@@ -33,7 +33,7 @@ public final class KeysCommand implements Runnable {
             name = "new",
             description = {
                 "Make a key, and show its public part, which another machine may know.",
-                "FILE is replica-N.key or client-N.key for a new member; for one that gets another key, the same with "
+                "FILE is replica-N.key, client-N.key or admin-N.key for a new member; for one that gets another key, the same with "
                         + ".next at the end."
             })
     static final class New implements Callable<Integer> {

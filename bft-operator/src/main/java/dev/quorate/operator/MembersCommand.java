@@ -66,10 +66,10 @@ public final class MembersCommand implements Callable<Integer> {
     }
 
     /** The number of a replica that was never there, also if the files of one that was removed are still here. */
-    private static int newNumber(ClusterFolder folder, ClusterConfig inForce) {
+    private static int newNumber(ClusterFolder folder, ClusterConfig inForce, boolean makesKey) {
         int number =
                 inForce.replicas().stream().mapToInt(ReplicaInfo::number).max().orElse(-1) + 1;
-        while (Files.exists(folder.replicaKey(number)) || Files.exists(folder.storeDirectory(number))) {
+        while ((makesKey && Files.exists(folder.replicaKey(number))) || Files.exists(folder.storeDirectory(number))) {
             number++;
         }
         return number;
@@ -95,8 +95,8 @@ public final class MembersCommand implements Callable<Integer> {
         private int number;
 
         /** Chooses its number, and makes its files. Returns its key. */
-        private PublicKey prepare(ChangeOptions.Draft draft) throws IOException, InterruptedException {
-            number = newNumber(draft.folder(), draft.inForce());
+        private PublicKey prepare(Draft draft) throws IOException, InterruptedException {
+            number = newNumber(draft.folder(), draft.inForce(), key == null);
             PublicKey made = draft.newKey(draft.folder().replicaKey(number), key);
             if (key == null) {
                 draft.folder().neverStarted(number);
@@ -108,8 +108,7 @@ public final class MembersCommand implements Callable<Integer> {
             return made;
         }
 
-        private void prepareUsig(ChangeOptions.Draft draft, UsigChoice choice)
-                throws IOException, InterruptedException {
+        private void prepareUsig(Draft draft, UsigChoice choice) throws IOException, InterruptedException {
             if (usig != null) {
                 draft.change().usig(number, UsigIdentity.decode(usig));
             } else if (key == null) {
@@ -190,7 +189,7 @@ public final class MembersCommand implements Callable<Integer> {
         private CommandSpec spec;
 
         @Mixin
-        private ChangeOptions.Replacing options;
+        private ChangeOptions.Risky options;
 
         @Parameters(index = "1", paramLabel = "N", description = "The number of the replica that leaves.")
         private int leaving;
@@ -230,7 +229,7 @@ public final class MembersCommand implements Callable<Integer> {
         private CommandSpec spec;
 
         @Mixin
-        private ChangeOptions options;
+        private ChangeOptions.Risky options;
 
         @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
         private int number;

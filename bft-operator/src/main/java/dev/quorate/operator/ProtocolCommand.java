@@ -13,7 +13,6 @@ import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +36,7 @@ public final class ProtocolCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private ChangeOptions options;
+    private ChangeOptions.Risky options;
 
     @Parameters(
             index = "1",
@@ -74,7 +73,7 @@ public final class ProtocolCommand implements Callable<Integer> {
         config.usig().ifPresent(usig -> out.println("Each has a trusted counter of the kind " + usig.provider() + "."));
     }
 
-    private void plan(ChangeOptions.Draft draft, Optional<UsigChoice> choice) throws IOException, InterruptedException {
+    private void plan(Draft draft, Optional<UsigChoice> choice) throws IOException, InterruptedException {
         ClusterConfig inForce = draft.inForce();
         if (inForce.protocol() == wanted) {
             return;
@@ -92,7 +91,7 @@ public final class ProtocolCommand implements Callable<Integer> {
         }
     }
 
-    private void toMinBft(ChangeOptions.Draft draft, UsigChoice choice) throws IOException, InterruptedException {
+    private void toMinBft(Draft draft, UsigChoice choice) throws IOException, InterruptedException {
         if (choice.needsSyncedStore()) {
             requireSyncedStores(draft);
         }
@@ -110,7 +109,7 @@ public final class ProtocolCommand implements Callable<Integer> {
     }
 
     /** A replica that cannot keep its counter would stop as soon as the change is in force. */
-    private static void requireSyncedStores(ChangeOptions.Draft draft) {
+    private static void requireSyncedStores(Draft draft) {
         draft.answers().forEach((id, status) -> {
             if (!status.durability().equals(Optional.of(Durability.SYNC))) {
                 throw CliException.mistake("nothing has been changed: the store of replica "
@@ -121,12 +120,13 @@ public final class ProtocolCommand implements Callable<Integer> {
         });
     }
 
-    private void requireFiles(ChangeOptions.Draft draft, int number) {
-        if (!Files.exists(draft.folder().replicaKey(number))) {
+    private void requireFiles(Draft draft, int number) {
+        if (!draft.runsHere(number) && !options.isForced()) {
             String program = Program.of(spec).startedAs();
-            throw CliException.mistake("the files of replica " + number + " are not here: on its machine, run '"
+            throw CliException.mistake("the store of replica " + number + " is not here: on its machine, run '"
                     + program + " keys usig " + Text.quote(options.folder().path()) + " " + number
-                    + "', and give what it shows with --identity " + number + "=...");
+                    + "', and give what it shows with --identity " + number
+                    + "=...; if it uses this folder all the same, use --force");
         }
     }
 }

@@ -47,7 +47,7 @@ final class RotateCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private ChangeOptions options;
+    private ChangeOptions.Risky options;
 
     @Parameters(
             index = "1..*",
@@ -91,7 +91,7 @@ final class RotateCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void planStep(ChangeOptions.Draft draft) throws IOException {
+    private void planStep(Draft draft) throws IOException {
         if (steps == null) {
             ClusterConfig inForce = draft.inForce();
             boolean signsAlone = draft.folder().signers(inForce).size() >= SignedChange.needed(inForce);
@@ -124,7 +124,7 @@ final class RotateCommand implements Callable<Integer> {
     }
 
     /** All that were named. Whatever is wrong with one is found before the first step. */
-    private List<Member> members(ChangeOptions.Draft draft) {
+    private List<Member> members(Draft draft) {
         List<Member> members = new ArrayList<>();
         if (names.equals(List.of("all"))) {
             draft.inForce().replicas().forEach(replica -> members.add(new Member(true, replica.number())));
@@ -135,28 +135,47 @@ final class RotateCommand implements Callable<Integer> {
             names.stream().distinct().map(Member::parse).forEach(members::add);
         }
         for (Member member : members) {
-            Path file = member.file(draft.folder());
             if (member.isReplica()) {
                 ClusterFolder.replica(draft.inForce(), member.number());
             } else {
                 client(draft.inForce(), member.number());
             }
-            if (key == null && !Files.exists(file)) {
-                throw CliException.mistake(file + " is not here: on the member's machine, run '"
-                        + Program.of(spec).startedAs() + " keys new " + Text.quote(file)
-                        + ".next', and give what it shows with --key");
+            if (key == null) {
+                requireHere(draft, member);
             }
         }
         return members;
     }
 
-    private void rotate(ChangeOptions.Draft draft, Member member) throws IOException {
-        PublicKey next = draft.newKey(ClusterFolder.next(member.file(draft.folder())), key);
+    private void requireHere(Draft draft, Member member) {
+        Path file = member.file(draft.folder());
+        String advice = "on the member's machine, run '%s keys new %s.next', and give what it shows with --key"
+                .formatted(Program.of(spec).startedAs(), Text.quote(file));
+        if (!Files.exists(file)) {
+            throw CliException.mistake(file + " is not here: " + advice);
+        }
+        if (member.isReplica() && !draft.runsHere(member.number()) && !options.isForced()) {
+            throw CliException.mistake("replica " + member.number() + " has no store here: " + advice
+                    + "; if it uses this folder all the same, use --force");
+        }
+    }
+
+    private void rotate(Draft draft, Member member) throws IOException {
+        PublicKey next = nextKey(draft, ClusterFolder.next(member.file(draft.folder())));
         if (member.isReplica()) {
             draft.change().replicaKey(draft.idOf(member.number()), next);
         } else {
             draft.change().clientKey(client(draft.inForce(), member.number()).id(), next);
         }
+    }
+
+    /** A key that is there already stays: a change that was interrupted or waits for signatures may need it. */
+    private PublicKey nextKey(Draft draft, Path file) throws IOException {
+        if (key != null || !Files.exists(file)) {
+            return draft.newKey(file, key);
+        }
+        spec.commandLine().getOut().println(file + " was made earlier; if somebody may have copied it, rotate again");
+        return ClusterFolder.publicKey(file, draft.inForce().signatureScheme());
     }
 
     private static ClientInfo client(ClusterConfig inForce, int number) {

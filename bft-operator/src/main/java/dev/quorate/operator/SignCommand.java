@@ -1,12 +1,11 @@
 package dev.quorate.operator;
 
+import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.SignedChange;
-import dev.quorate.crypto.Bytes;
-import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,7 +19,7 @@ import picocli.CommandLine.Spec;
         name = "sign",
         description = {
             "Show what a change does that another administrator has made, and sign it with the keys in DIR.",
-            "DIR/cluster.yaml has to be the current one."
+            "DIR/cluster.yaml has to be the current one. With a client's key in DIR, this asks the replicas for it."
         })
 public final class SignCommand implements Callable<Integer> {
     @Spec
@@ -36,28 +35,22 @@ public final class SignCommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         ClusterFolder folder = new ClusterFolder(path);
-        ClusterConfig inForce = folder.config();
-        SignedChange change = read(file);
-        ChangeOptions.say(spec, inForce, ChangeOptions.nextOf(change));
+        ClusterConfig inForce = FolderToShow.inForce(folder);
+        folder.keep(inForce);
+        ChangeFile waiting = new ChangeFile(file);
+        SignedChange change = waiting.read();
+        ClusterConfig next = waiting.next(change, inForce);
+        PrintWriter out = spec.commandLine().getOut();
+        new Outlook(inForce, next).say(out);
+        ChangeText.newKeys(inForce, next).forEach(out::println);
         if (!dryRun) {
-            SignedChange more = change.with(change.signedBy(inForce, folder.signers(inForce)));
-            Files.write(file, more.encode().toArray());
-            spec.commandLine()
-                    .getOut()
-                    .printf(
-                            "%s has %d of the %d signatures that are needed%n",
-                            file, more.signatures().size(), SignedChange.needed(inForce));
+            SignedChange more = waiting.add(change.signedBy(inForce, folder.signers(inForce)));
+            out.printf(
+                    "%s has %d of the %d signatures that are needed%n",
+                    file, more.signatures().size(), SignedChange.needed(inForce));
         }
         return 0;
-    }
-
-    static SignedChange read(Path file) throws IOException {
-        try {
-            return SignedChange.decode(Bytes.wrap(Files.readAllBytes(file)));
-        } catch (IllegalArgumentException e) {
-            throw CliException.mistake(file + " is not a change of a cluster's configuration", e);
-        }
     }
 }

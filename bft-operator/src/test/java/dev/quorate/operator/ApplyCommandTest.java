@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.ClusterChange;
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,12 +43,33 @@ class ApplyCommandTest {
         }
     }
 
+    /** A wrong address would leave two of four, and no change could correct it. */
+    @Test
+    void aReplicaThatMovesDoesNotCountAsWorking() throws Exception {
+        try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
+            ClusterFolder folder = cluster.folder();
+            Path file = signed(
+                    folder,
+                    ClusterChange.of(folder.config())
+                            .moveReplica(new ReplicaId(0), "127.0.0.1", 1)
+                            .moveReplica(new ReplicaId(1), "127.0.0.1", 2));
+            String dir = folder.path().toString();
+
+            assertThat(cluster.expect(1, "apply", dir, file.toString()))
+                    .contains("3 have to work, and now 2 do, apart from [0, 1]", "--force");
+            cluster.expect(0, "apply", dir, file.toString(), "--force", "--dry-run");
+        }
+    }
+
     private static Path fifthReplica(ClusterFolder folder) throws IOException {
-        ClusterConfig inForce = folder.config();
-        ClusterConfig next = ClusterChange.of(inForce)
-                .addReplica(4, "127.0.0.1", 1, ClusterFolder.newKey(folder.replicaKey(4)))
-                .next();
-        SignedChange signed = SignedChange.of(inForce, next, folder.signers(inForce));
+        return signed(
+                folder,
+                ClusterChange.of(folder.config())
+                        .addReplica(4, "127.0.0.1", 1, ClusterFolder.newKey(folder.replicaKey(4))));
+    }
+
+    private static Path signed(ClusterFolder folder, ClusterChange change) throws IOException {
+        SignedChange signed = SignedChange.of(change.inForce(), change.next(), folder.signers(change.inForce()));
         return Files.write(folder.path().resolve("change"), signed.encode().toArray());
     }
 }

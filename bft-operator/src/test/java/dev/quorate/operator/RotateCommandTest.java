@@ -24,10 +24,7 @@ class RotateCommandTest {
 
     @Test
     void clientsGetTheirKeysInGroupsAndAtMostFReplicasAtATime() throws Exception {
-        try (RunningCluster cluster = RunningCluster.create(temporary.resolve("cluster"), 1)) {
-            for (int id = 0; id < 4; id++) {
-                cluster.start(id);
-            }
+        try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
             String path = cluster.folder().path().toString();
             assertThat(cluster.run("clients", "add", path, "1", "2", "3", "4")).isZero();
             ClusterConfig before = cluster.folder().config();
@@ -48,10 +45,7 @@ class RotateCommandTest {
 
     @Test
     void aClientOnAnotherMachineGoesOnWithItsNewKeyAndCanBeRestarted() throws Exception {
-        try (RunningCluster cluster = RunningCluster.create(temporary.resolve("cluster"), 1)) {
-            for (int id = 0; id < 4; id++) {
-                cluster.start(id);
-            }
+        try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
             ClusterFolder own = folderOfClient(cluster);
             Path next = ClusterFolder.next(own.clientKey(0));
             String key = ClusterFolder.newKey(next).encoded().toHex();
@@ -59,7 +53,7 @@ class RotateCommandTest {
 
             try (BftClient client = own.connect(0)) {
                 client.invoke(new byte[0]).get();
-                assertThat(cluster.run("keys", "rotate", path, "client-0", "--key", key))
+                assertThat(cluster.run("keys", "rotate", path, "client-0", "--key", key, "--force"))
                         .as(cluster.out().toString())
                         .isZero();
                 client.invoke(new byte[0]).get();
@@ -75,16 +69,13 @@ class RotateCommandTest {
 
     @Test
     void aClientThatSleptThroughTheChangeOfItsKeyNeedsNoNewFile() throws Exception {
-        try (RunningCluster cluster = RunningCluster.create(temporary.resolve("cluster"), 1)) {
-            for (int id = 0; id < 4; id++) {
-                cluster.start(id);
-            }
+        try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
             ClusterFolder own = folderOfClient(cluster);
             Path next = ClusterFolder.next(own.clientKey(0));
             String key = ClusterFolder.newKey(next).encoded().toHex();
             String path = cluster.folder().path().toString();
             assertThat(cluster.run("keys", "rotate", path, "replica-1")).isZero();
-            assertThat(cluster.run("keys", "rotate", path, "client-0", "--key", key))
+            assertThat(cluster.run("keys", "rotate", path, "client-0", "--key", key, "--force"))
                     .isZero();
 
             try (BftClient client = own.connect(0)) {
@@ -114,30 +105,14 @@ class RotateCommandTest {
             }
             String path = cluster.folder().path().toString();
 
-            assertThat(cluster.run("keys", "rotate", path, "replica-3")).isZero();
+            assertThat(cluster.expect(2, "keys", "rotate", path, "replica-3")).contains("has no store here");
+            cluster.expect(0, "keys", "rotate", path, "replica-3", "--force");
 
             assertThat(cluster.out().toString()).contains("replica 3 does not answer");
             cluster.start(3);
             while (cluster.replicas().get(3).status().connectedReplicas().size() < 3) {
                 Thread.sleep(20);
             }
-        }
-    }
-
-    /** Else they would have to sign one change after the other. */
-    @Test
-    void whereOthersHaveToSignAllGetTheirKeysAtOnce() throws Exception {
-        try (RunningCluster cluster = RunningCluster.create(temporary.resolve("cluster"), 2)) {
-            for (int id = 0; id < 4; id++) {
-                cluster.start(id);
-            }
-            ClusterConfig before = cluster.folder().config();
-            Files.delete(cluster.folder().administratorKey(1));
-            String path = cluster.folder().path().toString();
-            assertThat(cluster.run("keys", "rotate", path, "all")).isEqualTo(1);
-            ClusterConfig planned = ChangeOptions.nextOf(
-                    SignCommand.read(cluster.folder().path().resolve("change-1")));
-            assertThat(keys(planned)).doesNotContainAnyElementsOf(keys(before));
         }
     }
 

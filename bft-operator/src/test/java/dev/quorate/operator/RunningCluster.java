@@ -1,5 +1,7 @@
 package dev.quorate.operator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
@@ -23,6 +25,15 @@ record RunningCluster(ClusterFolder folder, List<Replica> replicas, StringWriter
         return new RunningCluster(folder, new ArrayList<>(), new StringWriter());
     }
 
+    /** Starts all four. */
+    static RunningCluster start(Path path, int administrators) throws IOException {
+        RunningCluster cluster = create(path, administrators);
+        for (int id = 0; id < 4; id++) {
+            cluster.start(id);
+        }
+        return cluster;
+    }
+
     void start(int id) throws IOException {
         replicas.add(folder.start(id, new Nothing()));
     }
@@ -33,6 +44,15 @@ record RunningCluster(ClusterFolder folder, List<Replica> replicas, StringWriter
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(out, true))
                 .execute(args);
+    }
+
+    /** Runs a command that has to end with that exit code, and returns what it has printed. */
+    String expect(int exitCode, String... args) {
+        int before = out.getBuffer().length();
+        int ended = run(args);
+        String printed = out.getBuffer().substring(before);
+        assertThat(ended).as("%s: %s", List.of(args), printed).isEqualTo(exitCode);
+        return printed;
     }
 
     private static List<String> freeAddresses(int count) throws IOException {

@@ -22,6 +22,11 @@ public final class Text {
             text = new String(bytes.toArray(), StandardCharsets.ISO_8859_1);
             return escape(text, StandardCharsets.ISO_8859_1, 0x7e);
         }
+        return escape(text);
+    }
+
+    /** The same for text. */
+    public static String escape(String text) {
         return escape(text, StandardCharsets.UTF_8, Character.MAX_CODE_POINT);
     }
 

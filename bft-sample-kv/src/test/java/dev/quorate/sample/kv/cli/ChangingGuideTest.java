@@ -81,6 +81,11 @@ class ChangingGuideTest {
             moveTwoKeys(folder, otherAdministrator);
             Files.copy(folder.resolve("cluster.yaml"), otherAdministrator.resolve("cluster.yaml"));
         }
+        if (command.endsWith("change-2 --dry-run")) {
+            Files.move(folder.resolve("change-2"), otherAdministrator.resolve("change-2"));
+        } else if (words[1].equals("apply")) {
+            Files.move(otherAdministrator.resolve("change-2"), folder.resolve("change-2"));
+        }
         Path of = words[1].equals("sign") ? otherAdministrator : folder;
         String[] args =
                 Arrays.stream(words).skip(1).map(word -> meant(word, of)).toArray(String[]::new);
@@ -98,8 +103,6 @@ class ChangingGuideTest {
     private String meant(String word, Path dir) {
         if (word.startsWith("DIR")) {
             return dir + word.substring("DIR".length());
-        } else if (word.startsWith("change-")) {
-            return folder.resolve(word).toString();
         } else if (word.startsWith("10.0.")) {
             return addresses.computeIfAbsent(word, this::freeAddress);
         }

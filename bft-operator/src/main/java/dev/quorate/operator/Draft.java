@@ -1,0 +1,68 @@
+package dev.quorate.operator;
+
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A change that is being made.
+ *
+ * @param answers of the replicas that run
+ * @param made files and folders that are of no use if nothing comes of it
+ */
+record Draft(
+        ClusterFolder folder,
+        ClusterConfig inForce,
+        Map<ReplicaId, ReplicaStatus> answers,
+        ClusterChange change,
+        List<Path> made,
+        Waiting waiting) {
+    /** The id of the replica with that number. */
+    ReplicaId idOf(int number) {
+        return ClusterFolder.replica(inForce, number).id();
+    }
+
+    /** A key alone does not show that: one that runs elsewhere may have left a copy, and would not find what is made here. */
+    boolean runsHere(int replica) {
+        return Files.exists(folder.storeDirectory(replica));
+    }
+
+    /** Makes a key in that file, and returns its public part; or that which was made elsewhere, if it is given. */
+    PublicKey newKey(Path file, Bytes madeElsewhere) throws IOException {
+        if (madeElsewhere != null) {
+            return new PublicKey(inForce.signatureScheme(), madeElsewhere);
+        }
+        PublicKey key = ClusterFolder.newKey(file, inForce.signatureScheme());
+        made.add(file);
+        return key;
+    }
+
+    /** Nothing comes of it: deletes what was made. */
+    void discard() {
+        try {
+            for (Path each : made) {
+                if (Files.isDirectory(each)) {
+                    try (Stream<Path> contents = Files.list(each)) {
+                        for (Path file : contents.toList()) {
+                            Files.delete(file);
+                        }
+                    }
+                }
+                Files.deleteIfExists(each);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.quorate.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Replica;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two administrators have to sign, and the second has a folder of their own. */
+@Timeout(120)
+class SeveralAdministratorsTest {
+    @TempDir
+    private Path temporary;
+
+    private RunningCluster cluster;
+    private ClusterFolder second;
+    private String dir;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = RunningCluster.start(temporary.resolve("cluster"), 2);
+        dir = cluster.folder().path().toString();
+        second = new ClusterFolder(Files.createDirectory(temporary.resolve("second")));
+        Files.copy(cluster.folder().configFile(), second.configFile());
+        Files.move(cluster.folder().administratorKey(1), second.administratorKey(1));
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aChangeThatWaitsKeepsItsTrustedCountersIfItsCommandIsRepeated() throws Exception {
+        cluster.expect(1, "protocol", dir, "minbft");
+        cluster.expect(0, "sign", second.path().toString(), change(1));
+        cluster.expect(0, "protocol", dir, "minbft", "--dry-run");
+        assertThat(cluster.expect(2, "protocol", dir, "minbft", "--counter", "synced", "--dry-run"))
+                .contains("of another kind");
+
+        cluster.expect(0, "apply", dir, change(1));
+
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> cluster.replicas().stream()
+                        .allMatch(replica -> replica.cluster().protocol() == Protocol.MINBFT));
+        try (BftClient client = cluster.folder().connect(0)) {
+            client.invoke(new byte[0]).get();
+        }
+        assertThat(cluster.replicas()).allMatch(Replica::isRunning);
+    }
+
+    @Test
+    void aChangeThatWaitsIsNotOverwritten() throws Exception {
+        cluster.expect(1, "limits", "set", dir, "pipelineDepth=3");
+        assertThat(cluster.expect(1, "apply", dir, change(1))).contains("1 of the 2 signatures");
+
+        assertThat(cluster.expect(2, "clients", "add", dir)).contains("holds another change");
+
+        assertThat(cluster.folder().clientKey(1)).doesNotExist();
+        assertThat(cluster.expect(0, "sign", second.path().toString(), change(1)))
+                .contains("pipelineDepth is 3", "2 of the 2 signatures");
+    }
+
+    /** Compared with the old file, a change that sets the limit back would seem not to touch it. */
+    @Test
+    void nobodySignsWithAnOldConfiguration() throws Exception {
+        cluster.expect(1, "limits", "set", dir, "pipelineDepth=3");
+        cluster.expect(0, "sign", second.path().toString(), change(1));
+        cluster.expect(0, "apply", dir, change(1));
+        cluster.expect(1, "clients", "add", dir);
+
+        assertThat(cluster.expect(2, "sign", second.path().toString(), change(2)))
+                .contains("is that the current one?");
+
+        Files.copy(cluster.folder().clientKey(0), second.clientKey(0), StandardCopyOption.COPY_ATTRIBUTES);
+        assertThat(cluster.expect(0, "sign", second.path().toString(), change(2)))
+                .contains("client 1 is admitted")
+                .doesNotContain("pipelineDepth");
+    }
+
+    @Test
+    void whoeverSignsSeesTheNewKeys() throws Exception {
+        String key =
+                ClusterFolder.newKey(temporary.resolve("other.key")).encoded().toHex();
+        assertThat(cluster.expect(2, "admins", dir, "--admins", "2", "--threshold", "2", "--key", key))
+                .contains("check them");
+        cluster.expect(1, "admins", dir, "--admins", "2", "--threshold", "2", "--key", key, "--force");
+
+        assertThat(cluster.expect(0, "sign", second.path().toString(), change(1), "--dry-run"))
+                .contains("key of an administrator: " + key)
+                .doesNotContain("key of replica");
+    }
+
+    /** Else they would have to sign one change after the other. */
+    @Test
+    void allGetTheirKeysAtOnceAndTheSameOnesIfTheCommandIsRepeated() throws Exception {
+        ClusterConfig before = cluster.folder().config();
+        cluster.expect(1, "keys", "rotate", dir, "all");
+        ClusterConfig planned = new ChangeFile(Path.of(change(1))).read().next(before);
+        assertThat(planned.replicas()).doesNotContainAnyElementsOf(before.replicas());
+        cluster.expect(0, "sign", second.path().toString(), change(1));
+
+        assertThat(cluster.expect(0, "keys", "rotate", dir, "all")).contains("was made earlier");
+
+        assertThat(cluster.folder().config().replicas()).isEqualTo(planned.replicas());
+    }
+
+    private String change(int epoch) {
+        return cluster.folder().path().resolve("change-" + epoch).toString();
+    }
+}

@@ -1,0 +1,120 @@
+package dev.quorate.operator;
+
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClusterFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A command that is typed in the wrong folder, twice or only to try it out must not lock anybody out. */
+@Timeout(120)
+class SlipsOfOperatorsTest {
+    @TempDir
+    private Path temporary;
+
+    private RunningCluster cluster;
+    private ClusterFolder folder;
+    private String dir;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = RunningCluster.start(temporary.resolve("cluster"), 1);
+        folder = cluster.folder();
+        dir = folder.path().toString();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    /** The folder that {@code init} made keeps all keys when the replicas go to their machines. */
+    @Test
+    void nothingIsMadeForReplicasThatRunElsewhere() throws IOException {
+        String copy = copyOf(
+                "cluster.yaml",
+                "admin-0.key",
+                "client-0.key",
+                "replica-0.key",
+                "replica-1.key",
+                "replica-2.key",
+                "replica-3.key");
+
+        assertThat(cluster.expect(2, "keys", "rotate", copy, "all")).contains("on the member's machine");
+        assertThat(cluster.expect(2, "protocol", copy, "minbft")).contains("on its machine");
+
+        assertThat(folder.config().epoch().isFirst()).isTrue();
+    }
+
+    @Test
+    void aFolderLearnsOfAKeyWhoseCommandWasInterrupted() throws IOException {
+        cluster.expect(0, "clients", "add", dir);
+        ClusterFolder interrupted =
+                new ClusterFolder(Path.of(copyOf("cluster.yaml", "admin-0.key", "client-0.key", "client-1.key")));
+        Path next = ClusterFolder.next(interrupted.clientKey(1));
+        String key = ClusterFolder.newKey(next).encoded().toHex();
+        cluster.expect(0, "keys", "rotate", dir, "client-1", "--key", key);
+
+        cluster.expect(0, "keys", "rotate", interrupted.path().toString(), "client-1");
+
+        assertThat(next).doesNotExist();
+        assertThat(interrupted.config().clientNumbered(1).orElseThrow().key())
+                .isEqualTo(ClusterFolder.publicKey(
+                        interrupted.clientKey(1), folder.config().signatureScheme()));
+    }
+
+    @Test
+    void theOnlyClientDoesNotGetAKeyThatNobodyMayHave() throws IOException {
+        String key =
+                ClusterFolder.newKey(temporary.resolve("other.key")).encoded().toHex();
+
+        assertThat(cluster.expect(2, "keys", "rotate", dir, "client-0", "--key", key))
+                .contains("could not send the next one");
+    }
+
+    @Test
+    void aKeyThatWasMadeBeforehandKeepsItsNumber() throws IOException {
+        String key = ClusterFolder.newKey(folder.clientKey(1)).encoded().toHex();
+
+        assertThat(cluster.expect(0, "clients", "add", dir, "--key", key)).contains("client 1 is admitted");
+    }
+
+    @Test
+    void aTrialLeavesNoKeysOfAdministratorsAndTheRealOnesAreNamed() {
+        cluster.expect(0, "admins", dir, "--admins", "2", "--dry-run");
+        assertThat(folder.administratorKey(1)).doesNotExist();
+
+        assertThat(cluster.expect(0, "admins", dir, "--admins", "2"))
+                .contains(
+                        folder.administratorKey(1).toString(),
+                        folder.administratorKey(2).toString());
+    }
+
+    @Test
+    void aClientDoesNotRevokeItselfAndARevokedKeyIsNotUsedAgain() throws IOException {
+        cluster.expect(0, "clients", "add", dir);
+        assertThat(cluster.expect(2, "clients", "revoke", dir, "0")).contains("--client");
+        cluster.expect(0, "clients", "revoke", dir, "1");
+
+        assertThat(cluster.expect(0, "clients", "add", dir)).contains("client 2 is admitted");
+
+        assertThat(cluster.expect(0, "clients", copyOf("cluster.yaml", "client-2.key")))
+                .contains("client 0", "client 2");
+    }
+
+    private String copyOf(String... files) throws IOException {
+        Path copy = Files.createDirectory(temporary.resolve("copy"));
+        for (String file : List.of(files)) {
+            Files.copy(folder.path().resolve(file), copy.resolve(file), COPY_ATTRIBUTES);
+        }
+        return copy.toString();
+    }
+}
