@@ -112,10 +112,10 @@ public final class ChangeText {
 
     private static void usigs(ClusterConfig before, ClusterConfig next, List<String> lines) {
         Function<UsigConfig, String> kind = usigs -> usigs.provider() + " " + usigs.settings();
-        if (next.usig().isPresent()
-                && !next.usig().map(kind).equals(before.usig().map(kind))) {
-            lines.add("the trusted counters are of the kind "
-                    + kind.apply(next.usig().get()));
+        Optional<String> was = before.usig().map(kind);
+        Optional<String> willBe = next.usig().map(kind);
+        if (willBe.isPresent() && !willBe.equals(was)) {
+            lines.add("the trusted counters are of the kind " + willBe.get());
         }
     }
 

@@ -232,7 +232,10 @@ public final class ClusterChange {
         return next;
     }
 
-    /** A replica stops if its address is taken. One that moves needs its new address at once, so it cannot take that of a replica that is still leaving. A new one can, because it is started later. */
+    /**
+     * A replica stops if its address is taken. One that moves needs its new address at once, so it cannot take that of a
+     * replica that is still leaving. A new one can, because it is started later.
+     */
     private void requireFreeAddress(ReplicaInfo replica, ClusterConfig next) {
         Optional<ReplicaInfo> before = inForce.replicaNumbered(replica.number());
         if (before.isPresent() && haveOneAddress(before.get(), replica)) {

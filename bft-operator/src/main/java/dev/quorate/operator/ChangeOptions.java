@@ -39,7 +39,7 @@ class ChangeOptions {
     /** For replicas that do not answer; those that run do so at once, unless their machines are overloaded. */
     static final Duration ANSWERS = Duration.ofSeconds(5);
 
-    /** One command at a time: another might take over a key that this one has made, and deletes if it fails. */
+    /** One command at a time: a command that fails deletes its new keys, which a second one might be using. */
     private static final String LOCK = "change.lock";
 
     private static final long PROGRESS_MILLIS = 500;

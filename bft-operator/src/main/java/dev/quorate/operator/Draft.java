@@ -33,7 +33,7 @@ record Draft(
         return ClusterFolder.replica(inForce, number).id();
     }
 
-    /** A key alone does not show that: one that runs elsewhere may have left a copy, and would not find what is made here. */
+    /** Whether a replica would find what is made for it here. Its key does not show that: it may be a mere copy. */
     boolean runsHere(int replica) {
         return Files.exists(folder.storeDirectory(replica));
     }

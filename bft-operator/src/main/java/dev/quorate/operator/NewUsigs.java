@@ -79,10 +79,8 @@ final class NewUsigs {
         List<String> lines = Files.exists(file)
                 ? TextFiles.read(file, MAX_MADE_FOR_BYTES).lines().toList()
                 : List.of();
-        return lines.size() == 3
-                        && lines.get(0).equals(String.valueOf(inForce.epoch().number() + 1))
-                ? lines
-                : List.of();
+        String next = String.valueOf(inForce.epoch().number() + 1);
+        return lines.size() == 3 && lines.get(0).equals(next) ? lines : List.of();
     }
 
     /**

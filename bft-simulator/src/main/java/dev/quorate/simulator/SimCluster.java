@@ -257,11 +257,9 @@ final class SimCluster implements Operator.Machines {
     private void handOut(ClusterConfig config) {
         if (correctReplicas().stream().anyMatch(replica -> replica.config().equals(Optional.of(config)))) {
             Randomness random = world.seed().stream("files", config.epoch().code());
-            new Places(config)
-                    .all().stream()
-                            .flatMap(member -> replica(member).stream())
-                            .filter(replica -> random.chance(0.3))
-                            .forEach(replica -> replica.give(config));
+            for (Peer member : new Places(config).all()) {
+                replica(member).filter(replica -> random.chance(0.3)).ifPresent(replica -> replica.give(config));
+            }
         }
     }
 

@@ -50,7 +50,7 @@ public final class SimReplica implements SimNetwork.Node {
     private final World world;
     private final ReplicaId id;
     private final Peer peer;
-    /** The configuration with which it is started: the one that it had at first, like an old file. */
+    /** The configuration with which it is started: like a file, which may be older or newer than its store. */
     private ClusterConfig given;
 
     private final Function<ClusterConfig, Outbox> outboxes;

@@ -112,7 +112,7 @@ public record ChannelSetup(
         return self instanceof Peer.OfClient ? limits.clientIdleTimeout() : limits.idleTimeout();
     }
 
-    /** The pauses between attempts to connect. A replica that has just started waits for its peers to dial, so they try more often. */
+    /** The pauses between attempts to connect. Replicas try more often: one that has just started waits for them. */
     BackOff backOff() {
         return new BackOff(limits.firstRetry(), limits.lastRetry().dividedBy(self instanceof Peer.OfClient ? 1 : 4));
     }

@@ -153,7 +153,7 @@ final class ClientDriver {
         connections.clear();
         inspections.follow(core);
         handle(new ClientEvent.EpochBegan(next.own(), core.sealer()));
-        // Until its connection goes on: otherwise requests would wait for a replica that was down before.
+        // Each counts as lost until its connection goes on. Otherwise requests would wait for one that is down.
         cluster.replicas().forEach(replica -> handle(new ClientEvent.Disconnected(replica.id())));
         dialers = sides.dialers(next.own(), dialers);
     }
