@@ -248,7 +248,9 @@ final class SimCluster implements Operator.Machines {
                     >= inForce.protocol().quorum(inForce.n());
             tooManyWrongClocks |= untrustedAmong(new Places(config).all()) > config.f();
             inForce = config;
-            handOut(config);
+            if (plan.hastyOperator()) {
+                handOut(config);
+            }
         }
         activeClients.removeIf(client -> !isAdmitted(config, client.id()));
     }

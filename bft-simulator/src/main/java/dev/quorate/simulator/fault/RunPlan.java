@@ -29,7 +29,8 @@ import java.util.Locale;
  *     long; 0 in most runs
  * @param fastReads whether the cluster is configured for them, and clients use them
  * @param changes of the configuration while it runs; none in most runs
- * @param hastyOperator whether one change follows the other at once, if it is time for it, and not only after a break
+ * @param hastyOperator whether one change follows the other at once, if it is time for it, and not only after a break.
+ *     Such an operator also hands the new configuration to some replicas
  */
 public record RunPlan(
         Protocol protocol,
