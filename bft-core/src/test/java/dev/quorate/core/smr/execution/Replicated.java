@@ -56,9 +56,11 @@ final class Replicated {
 
     /** How the epoch ends, as far as that is known. */
     Handover handover() {
-        Checkpoint last = new Checkpoint(SELF, end.at(), Digest.sha256(Bytes.EMPTY));
-        return end.provenBy(new StableCertificate(List.of(new Signed<>(last, Bytes.EMPTY))), SELF)
-                .orElseThrow();
+        List<Signed<Checkpoint>> votes = config.replicas().stream()
+                .map(replica -> new Checkpoint(replica.id(), end.at(), Digest.sha256(Bytes.EMPTY)))
+                .map(vote -> new Signed<>(vote.endingWith(end.nextAt(end.at()).orElseThrow()), Bytes.EMPTY))
+                .toList();
+        return end.provenBy(new StableCertificate(votes), SELF).orElseThrow();
     }
 
     /** For whose sake it ends. */
