@@ -37,6 +37,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Each folder is that of a cluster with a checkpoint after every 8 batches. It was given key-0 to key-9 and a large value,
  * which was read; was stopped and started; was given key-10 to key-19; and lost key-3. In {@code long} a primary was replaced, and
  * in {@code rejoined} and {@code 5c8be03} a replica had lost its store, too.
+ *
+ * <p>The clusters of {@code 58424897} were not restarted. Instead, an administrator changed a limit, and replica 1 lost its store
+ * and rejoined. All replicas were killed in epoch 1.1, with the last four writes in the log only. In {@code synced} the trusted
+ * counters have files of their own.
  */
 @Timeout(240)
 class EarlierReleasesTest {
@@ -62,10 +66,14 @@ class EarlierReleasesTest {
                 "4e7a5d6-minbft-rejoined",
                 "5c8be03-pbft",
                 "5c8be03-minbft",
-                "e8522c4-minbft"
+                "e8522c4-minbft",
+                "58424897-pbft",
+                "58424897-minbft",
+                "58424897-minbft-synced"
             })
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
         ClusterFolder folder = unpack(release);
+        Epoch stored = folder.config().epoch();
         start(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
@@ -83,11 +91,11 @@ class EarlierReleasesTest {
             }
             assertThat(await(kv.size())).isEqualTo(40);
         }
-        if (release.startsWith("4e7a5d6")) {
+        if (release.startsWith("4e7a5d6") || release.startsWith("58424897")) {
             // A replica that had not understood its store would rejoin, and so end the epoch.
             assertThat(running).allSatisfy(replica -> {
                 assertThat(replica.status().rejoining()).isEmpty();
-                assertThat(replica.cluster().epoch()).isEqualTo(Epoch.FIRST);
+                assertThat(replica.cluster().epoch()).isEqualTo(stored);
             });
         }
     }

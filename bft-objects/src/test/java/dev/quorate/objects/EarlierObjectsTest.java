@@ -1,0 +1,119 @@
+package dev.quorate.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Replica;
+import dev.quorate.objects.tools.Lease;
+import dev.quorate.objects.tools.SharedMap;
+import dev.quorate.objects.tools.Toolbox;
+import dev.quorate.objects.tools.WorkItem;
+import dev.quorate.objects.tools.WorkQueue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cluster with plain objects and the Toolbox that an earlier release wrote opens whole.
+ *
+ * <p>The sample has four PBFT replicas, and a checkpoint after every 16 batches. It got the same calls twice: once before its
+ * only checkpoint, and once after it, so that those are in the log only. Then all replicas were killed. The calls deposit 1000,
+ * withdraw 300, fail to withdraw 5000, draw a random number, add 21 to a counter, put a job into a map and into a queue, and
+ * acquire a lock for a second.
+ */
+@Timeout(240)
+class EarlierObjectsTest {
+    private static final int REPLICAS = 4;
+    private static final int FIRST_PORT = 23130;
+    private static final long LAST_FENCING = 6;
+    private static final Duration LEASE = Duration.ofMinutes(5);
+
+    record Job(String customer, int month) {}
+
+    @TempDir
+    private Path directory;
+
+    private final List<Replica> running = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        running.forEach(Replica::close);
+    }
+
+    @Test
+    void allIsThereAndTheClusterServes() throws Exception {
+        ClusterFolder folder = unpack("58424897-objects");
+        for (int id = 0; id < REPLICAS; id++) {
+            running.add(folder.start(id, Toolbox.service().and(Accounts.class, Ledger::new)));
+        }
+        var limits = folder.config().limits().with(Limit.CLIENT_TIMEOUT, 120_000);
+        try (BftClient client = folder.connect(folder.config().withLimits(limits), 0)) {
+            Accounts accounts = ObjectClient.of(Accounts.class, client);
+            assertThat(accounts.balance("ann")).contains(1400L);
+            assertThat(accounts.lastDeposit("ann")).contains(Instant.parse("2026-12-26T06:59:45.975Z"));
+            assertThat(accounts.deposit("ann", 1)).isEqualTo(1401);
+            requireToolsIntact(Toolbox.of(client, "reader"));
+        }
+        // A replica that had not understood its store would rejoin, and so end the epoch.
+        assertThat(running).allSatisfy(replica -> {
+            assertThat(replica.status().rejoining()).isEmpty();
+            assertThat(replica.cluster().epoch()).isEqualTo(Epoch.FIRST);
+        });
+    }
+
+    private static void requireToolsIntact(Toolbox tools) throws InterruptedException {
+        assertThat(tools.counters().add("invoices", 1)).isEqualTo(43);
+        SharedMap<Job> settings = tools.map("settings", Job.class);
+        WorkQueue<Job> jobs = tools.queue("jobs", Job.class);
+        for (int month = 1; month <= 2; month++) {
+            assertThat(settings.get("job-" + month).orElseThrow().value()).isEqualTo(new Job("ann", month));
+            try (WorkItem<Job> item = jobs.take(LEASE)) {
+                assertThat(item.value()).isEqualTo(new Job("bob", month));
+                assertThat(item.done()).isTrue();
+            }
+        }
+        assertThat(jobs.size()).isZero();
+        try (Lease lease = tools.lock("billing").acquire(LEASE)) {
+            assertThat(lease.fencing()).isGreaterThan(LAST_FENCING);
+        }
+    }
+
+    /** The folder that a release left, with ports that are free now. */
+    private ClusterFolder unpack(String release) throws IOException {
+        try (InputStream resource = getClass().getResourceAsStream("/clusters/" + release + ".zip");
+                ZipInputStream in = new ZipInputStream(resource)) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(in, file);
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            }
+        }
+        ClusterFolder folder = new ClusterFolder(directory);
+        String yaml = Files.readString(folder.configFile());
+        for (int id = 0; id < REPLICAS; id++) {
+            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                yaml = yaml.replace(":" + (FIRST_PORT + id) + "\"", ":" + free.getLocalPort() + "\"");
+            }
+        }
+        Files.writeString(folder.configFile(), yaml);
+        return folder;
+    }
+}
