@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param values what the primary proposes beside them; {@link ProposedValues#NONE} in a null batch
  * @param encoded the exact bytes that went over the wire, each request with its signature
  * @param digest of {@code encoded}
- * @param authentic whether this replica has each client's own word for its requests. Otherwise it does not vote for the batch,
- *     but executes it if a quorum did
+ * @param authentic whether this replica has verified that the clients made the requests, and the batch holds nothing that the
+ *     protocol does not order. Otherwise the replica does not vote for the batch, but executes it if a quorum did
  */
 public record Batch(
         Optional<ReplicaMessage> ofReplica,

@@ -84,6 +84,11 @@ public final class MinBftRules implements MessageRules {
         return Optional.empty();
     }
 
+    @Override
+    public boolean orders(MessageType type) {
+        return type == MessageType.REJOIN || type == MessageType.STABLE;
+    }
+
     /** Its incarnation is the epoch of its USIG. */
     private static boolean isValid(Rejoin rejoin) {
         try {

@@ -164,7 +164,7 @@ final class NormalCase {
                 forged ? RejectionReason.FORGED_REQUEST : RejectionReason.UNACCEPTABLE_VALUES, slot.proposalFrame);
         state.synchronizer.suspect(
                 forged
-                        ? "it proposed a request that its client did not make"
+                        ? "it proposed a forged request, or a message that PBFT does not order"
                         : "it proposed a time or a prediction that is not acceptable");
     }
 

@@ -85,6 +85,11 @@ public final class PbftRules implements MessageRules {
         return Optional.empty();
     }
 
+    @Override
+    public boolean orders(MessageType type) {
+        return type == MessageType.REJOIN;
+    }
+
     private static boolean isOfMinBft(MessageType type) {
         return switch (type) {
             case MIN_PREPARE,

@@ -416,6 +416,10 @@ public final class MessageValidator {
         if (requests.isEmpty() != opened.values().equals(ProposedValues.NONE)) {
             throw new RejectedException(RejectionReason.MALFORMED, "a batch with unfit values");
         }
+        if (ofReplica.isPresent() && !rules.orders(ofReplica.get().type())) {
+            // Not rejected: stores may hold votes for it, so a view change may demand it. It executes as a null batch.
+            return new Batch(Optional.empty(), requests, opened.values(), body, digest, false);
+        }
         return new Batch(ofReplica, requests, opened.values(), body, digest, authentic);
     }
 

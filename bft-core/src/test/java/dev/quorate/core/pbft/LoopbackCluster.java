@@ -284,6 +284,11 @@ public final class LoopbackCluster {
         replicas.get(to).receive(from, message);
     }
 
+    /** The replica handles a message as it is, as if an earlier release had validated it. */
+    public void deliverUnchecked(int to, Verified<? extends Message> message) {
+        replicas.get(to).handle(new Event.Received(message));
+    }
+
     /** Delivers until nothing is under way. */
     public void run() {
         while (true) {
