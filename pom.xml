@@ -31,6 +31,7 @@
     <module>bft-usig-testkit</module>
     <module>bft-usig-isolated</module>
     <module>bft-core</module>
+    <module>bft-test-support</module>
     <module>bft-transport</module>
     <module>bft-trace</module>
     <module>bft-monitor</module>
@@ -164,6 +165,11 @@
       <dependency>
         <groupId>dev.quorate</groupId>
         <artifactId>bft-store-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
+        <artifactId>bft-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

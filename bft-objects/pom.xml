@@ -47,5 +47,10 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -93,8 +93,8 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>org.awaitility</groupId>
-          <artifactId>awaitility</artifactId>
+          <groupId>dev.quorate</groupId>
+          <artifactId>bft-test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -30,8 +30,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

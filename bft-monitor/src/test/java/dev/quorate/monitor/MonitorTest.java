@@ -6,7 +6,6 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
@@ -18,10 +17,10 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.monitor.Dashboard.Action;
+import dev.quorate.testing.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,11 +31,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,32 +74,7 @@ class MonitorTest {
     }
 
     private ClusterFolder cluster(Protocol protocol, int replicas) throws IOException {
-        int port = freePorts(replicas);
-        return ClusterFolder.create(
-                dir,
-                Choices.of(protocol),
-                IntStream.range(port, port + replicas)
-                        .mapToObj(each -> "127.0.0.1:" + each)
-                        .toList(),
-                1);
-    }
-
-    /** The first of so many; below those that systems give to outgoing connections. */
-    private static int freePorts(int count) {
-        while (true) {
-            int first = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-            boolean areFree = true;
-            for (int port = first; port < first + count; port++) {
-                try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                    areFree &= socket.isBound();
-                } catch (IOException e) {
-                    areFree = false;
-                }
-            }
-            if (areFree) {
-                return first;
-            }
-        }
+        return LocalCluster.create(dir, protocol, replicas, 1);
     }
 
     @Test

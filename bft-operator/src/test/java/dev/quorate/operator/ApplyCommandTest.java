@@ -1,7 +1,7 @@
 package dev.quorate.operator;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterFolder;
@@ -10,13 +10,10 @@ import dev.quorate.core.SignedChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class ApplyCommandTest {
     @TempDir
     private Path temporary;
@@ -32,7 +29,7 @@ class ApplyCommandTest {
             }
             CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(
                     () -> cluster.run("apply", folder.path().toString(), file.toString()));
-            await().atMost(Duration.ofSeconds(60))
+            eventually()
                     .until(() -> cluster.out()
                             .toString()
                             .contains("waiting: of these 5 replicas 4 have to work, and now 3 do"));

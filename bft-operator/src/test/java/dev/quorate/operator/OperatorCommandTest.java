@@ -9,10 +9,10 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Replica;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Program;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,14 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ScopeType;
 
 /** The commands serve any program and any service. */
-@Timeout(60)
 class OperatorCommandTest {
     @TempDir
     private Path temporary;
@@ -88,7 +86,7 @@ class OperatorCommandTest {
     /** Makes a cluster of one replica, which listens where nobody else does. */
     private Ended init(Object program, Path folder, String... more) throws IOException {
         int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket socket = Ports.listen()) {
             port = socket.getLocalPort();
         }
         List<String> args = new ArrayList<>(

@@ -1,5 +1,6 @@
 package dev.quorate.operator;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
@@ -14,10 +15,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class RotateCommandTest {
     @TempDir
     private Path temporary;
@@ -79,9 +78,9 @@ class RotateCommandTest {
                     .isZero();
 
             try (BftClient client = own.connect(0)) {
-                while (!client.cluster().equals(cluster.folder().config())) {
-                    Thread.sleep(20); // Although it has nothing to ask.
-                }
+                // It learns of the change although it has nothing to ask.
+                eventually()
+                        .until(() -> client.cluster().equals(cluster.folder().config()));
                 client.invoke(new byte[0]).get();
             }
 
@@ -110,9 +109,13 @@ class RotateCommandTest {
 
             assertThat(cluster.out().toString()).contains("replica 3 does not answer");
             cluster.start(3);
-            while (cluster.replicas().get(3).status().connectedReplicas().size() < 3) {
-                Thread.sleep(20);
-            }
+            eventually()
+                    .until(() -> cluster.replicas()
+                                    .get(3)
+                                    .status()
+                                    .connectedReplicas()
+                                    .size()
+                            == 3);
         }
     }
 

@@ -6,11 +6,10 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.testing.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,7 @@ import picocli.CommandLine;
 record RunningCluster(ClusterFolder folder, List<Replica> replicas, StringWriter out) implements AutoCloseable {
     /** Starts none yet. */
     static RunningCluster create(Path path, int administrators) throws IOException {
-        ClusterFolder folder = ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), freeAddresses(4), 1);
+        ClusterFolder folder = LocalCluster.create(path, Protocol.PBFT, 4, 1);
         folder.addAdministrators(administrators, administrators);
         return new RunningCluster(folder, new ArrayList<>(), new StringWriter());
     }
@@ -53,20 +52,6 @@ record RunningCluster(ClusterFolder folder, List<Replica> replicas, StringWriter
         String printed = out.getBuffer().substring(before);
         assertThat(ended).as("%s: %s", List.of(args), printed).isEqualTo(exitCode);
         return printed;
-    }
-
-    private static List<String> freeAddresses(int count) throws IOException {
-        List<String> addresses = new ArrayList<>();
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            addresses.add("127.0.0.1:" + socket.getLocalPort());
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return addresses;
     }
 
     @Override

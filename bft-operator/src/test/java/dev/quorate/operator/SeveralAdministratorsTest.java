@@ -1,7 +1,7 @@
 package dev.quorate.operator;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
@@ -12,15 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two administrators have to sign, and the second has a folder of their own. */
-@Timeout(120)
 class SeveralAdministratorsTest {
     @TempDir
     private Path temporary;
@@ -53,7 +50,7 @@ class SeveralAdministratorsTest {
 
         cluster.expect(0, "apply", dir, change(1));
 
-        await().atMost(Duration.ofSeconds(60))
+        eventually()
                 .until(() -> cluster.replicas().stream()
                         .allMatch(replica -> replica.cluster().protocol() == Protocol.MINBFT));
         try (BftClient client = cluster.folder().connect(0)) {

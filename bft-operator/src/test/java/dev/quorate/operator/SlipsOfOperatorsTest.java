@@ -11,11 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command that is typed in the wrong folder, twice or only to try it out must not lock anybody out. */
-@Timeout(120)
 class SlipsOfOperatorsTest {
     @TempDir
     private Path temporary;

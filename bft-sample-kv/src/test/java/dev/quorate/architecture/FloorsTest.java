@@ -49,6 +49,6 @@ class FloorsTest {
             .mayOnlyAccessLayers("crypto", "usig", "core", "transport", "monitor", "operator")
             .whereLayer("simulator")
             .mayOnlyAccessLayers("crypto", "usig", "core", "trace")
-            .ensureAllClassesAreContainedInArchitecture()
+            .ensureAllClassesAreContainedInArchitectureIgnoring("dev.quorate.testing..")
             .because("a floor that knows what stands on it cannot be used, tested or understood without it");
 }

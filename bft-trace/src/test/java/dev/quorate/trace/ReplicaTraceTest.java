@@ -1,22 +1,28 @@
 package dev.quorate.trace;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
+import dev.quorate.core.Operation;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
 import dev.quorate.trace.TraceEvent.MessageStep;
 import dev.quorate.trace.TraceEvent.NodeStep;
 import dev.quorate.trace.TraceEvent.OfMessage;
 import dev.quorate.trace.TraceEvent.OfNode;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,15 +31,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real replicas over real sockets become a page. */
-@Timeout(120)
 class ReplicaTraceTest {
     private final BoundedTrace recorder = new BoundedTrace(100_000);
     private final List<Replica> replicas = new ArrayList<>();
@@ -50,27 +53,28 @@ class ReplicaTraceTest {
     }
 
     private static void invoke(BftClient client, String operation) throws Exception {
-        client.invoke(operation.getBytes(StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS);
+        client.invoke(operation.getBytes(StandardCharsets.UTF_8)).get();
     }
 
     @Test
     void aPageShowsMessagesExecutionsAndAViewChange(@TempDir Path dir) throws Exception {
-        RealCluster cluster = RealCluster.of(
-                4, Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4));
+        LocalCluster cluster = LocalCluster.of(
+                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4));
         ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);
-        try (BftClient client = cluster.connect()) {
+        try (BftClient client = cluster.connect(0)) {
             for (int id = 0; id < 4; id++) {
-                replicas.add(cluster.start(id, observer));
+                replicas.add(start(cluster, id, observer));
             }
             for (int i = 0; i < 3; i++) {
                 invoke(client, "operation " + i);
             }
             replicas.get(0).close();
             invoke(client, "without the first primary");
-            await().until(() -> steps(NodeStep.EXECUTED)
-                            .filter(event -> event.sequenceNumber().orElse(0) >= 4)
-                            .count()
-                    >= 3);
+            eventually()
+                    .until(() -> steps(NodeStep.EXECUTED)
+                                    .filter(event -> event.sequenceNumber().orElse(0) >= 4)
+                                    .count()
+                            >= 3);
         } finally {
             replicas.forEach(Replica::close);
         }
@@ -103,12 +107,12 @@ class ReplicaTraceTest {
 
     @Test
     void anArrivalBelongsToTheLastSendingThatHasNotArrived() throws Exception {
-        RealCluster cluster = RealCluster.of(4, Limits.defaults());
+        LocalCluster cluster = LocalCluster.of(4, 1);
         AtomicLong clock = new AtomicLong();
         ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder, clock::incrementAndGet);
         ReplicaId sender = new ReplicaId(0);
         ReplicaId receiver = new ReplicaId(1);
-        Verified<ReqViewChange> message = cluster.sealer(0).seal(new ReqViewChange(sender, new View(1)));
+        Verified<ReqViewChange> message = cluster.replicaSealer(0).seal(new ReqViewChange(sender, new View(1)));
         observer.applied(sender, new Effect.Send(receiver, message));
         observer.applied(sender, new Effect.Broadcast(message));
         observer.handled(receiver, new Event.Received(message));
@@ -130,13 +134,13 @@ class ReplicaTraceTest {
 
     @Test
     void sendingsThatNeverArriveAreForgottenSomeday() throws Exception {
-        RealCluster cluster = RealCluster.of(4, Limits.defaults());
+        LocalCluster cluster = LocalCluster.of(4, 1);
         ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);
         ReplicaId sender = new ReplicaId(0);
         ReplicaId receiver = new ReplicaId(1);
         List<Verified<ReqViewChange>> messages = new ArrayList<>();
         for (int view = 0; view <= 10_000; view++) {
-            messages.add(cluster.sealer(0).seal(new ReqViewChange(sender, new View(view))));
+            messages.add(cluster.replicaSealer(0).seal(new ReqViewChange(sender, new View(view))));
             observer.applied(sender, new Effect.Send(receiver, messages.get(view)));
         }
         observer.handled(receiver, new Event.Received(messages.get(0)));
@@ -148,19 +152,18 @@ class ReplicaTraceTest {
 
     @Test
     void aHaltIsAViolation() throws Exception {
-        ReplicaTrace observer =
-                new ReplicaTrace(RealCluster.of(1, Limits.defaults()).config(), recorder);
+        ReplicaTrace observer = new ReplicaTrace(LocalCluster.of(1, 1).config(), recorder);
         observer.applied(new ReplicaId(0), new Effect.Halt("a test says so"));
         assertThat(steps(NodeStep.VIOLATION).map(OfNode::description)).containsExactly("a test says so");
     }
 
     @Test
     void aReplicaThatStartsAgainIsShownSo() throws Exception {
-        RealCluster cluster = RealCluster.of(1, Limits.defaults());
+        LocalCluster cluster = LocalCluster.of(1, 1);
         ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);
-        cluster.start(0, observer).close();
-        try (Replica again = cluster.start(0, observer);
-                BftClient client = cluster.connect()) {
+        start(cluster, 0, observer).close();
+        try (Replica again = start(cluster, 0, observer);
+                BftClient client = cluster.connect(0)) {
             invoke(client, "hello");
             assertThat(again.isRunning()).isTrue();
         }
@@ -168,5 +171,22 @@ class ReplicaTraceTest {
         assertThat(trace().events().stream().filter(OfMessage.class::isInstance).map(event -> event.inWords()))
                 .anyMatch(words -> words.startsWith("replica 0 receives REQUEST"))
                 .anyMatch(words -> words.startsWith("replica 0 sends REPLY"));
+    }
+
+    private static Replica start(LocalCluster cluster, int id, ReplicaTrace observer) throws IOException {
+        return cluster.builder(id).service(new Echo()).observer(observer).start();
+    }
+
+    private static final class Echo implements ReplicatedService {
+        @Override
+        public byte[] execute(Operation operation) {
+            return operation.toByteArray();
+        }
+
+        @Override
+        public void snapshot(SnapshotWriter out) {}
+
+        @Override
+        public void restore(SnapshotReader in) {}
     }
 }

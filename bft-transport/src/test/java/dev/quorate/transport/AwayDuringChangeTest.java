@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterAdmin;
@@ -20,11 +20,14 @@ import dev.quorate.core.message.MessageType;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.crypto.PublicKey;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +52,7 @@ class AwayDuringChangeTest {
 
     @Test
     void aReplicaOfWhichNothingChangesComesBack() throws Exception {
-        comesBack(4, 3, change -> change.moveReplica(new ReplicaId(0), "127.0.0.1", TestPorts.next()));
+        comesBack(4, 3, change -> change.moveReplica(new ReplicaId(0), "127.0.0.1", Ports.next()));
     }
 
     /** Replica 0 dials all others, and all others dial replica 3. */
@@ -67,15 +70,15 @@ class AwayDuringChangeTest {
                 4,
                 0,
                 true,
-                change -> change.moveReplica(new ReplicaId(1), "127.0.0.1", TestPorts.next())
-                        .moveReplica(new ReplicaId(2), "127.0.0.1", TestPorts.next())
-                        .moveReplica(new ReplicaId(3), "127.0.0.1", TestPorts.next()));
+                change -> change.moveReplica(new ReplicaId(1), "127.0.0.1", Ports.next())
+                        .moveReplica(new ReplicaId(2), "127.0.0.1", Ports.next())
+                        .moveReplica(new ReplicaId(3), "127.0.0.1", Ports.next()));
     }
 
     /** Each epoch begins with replica 0 as its primary. No timer helps here, and only one replica sends a result whole. */
     @Test
     void nobodyWaitsInTheNextEpochForAReplicaThatIsDown() throws Exception {
-        Limits patient = Limits.defaults()
+        Limits patient = Patience.limits()
                 .with(Limit.VIEW_TIMEOUT, 600_000)
                 .with(Limit.CLIENT_RETRY, 600_000)
                 .with(Limit.CLIENT_TIMEOUT, 3_600_000)
@@ -87,19 +90,18 @@ class AwayDuringChangeTest {
         }
         List<Identity> keys = List.of(cluster.replica(1), cluster.replica(2), cluster.replica(3));
         try (BftClient client = cluster.connect(0)) {
-            await().atMost(20, TimeUnit.SECONDS)
+            eventually()
                     .until(() -> replicas.stream()
                             .map(Replica::status)
                             .allMatch(each -> each.connectedReplicas().size() == 3 && each.connectedClients() == 1));
-            client.invoke(Counter.add(1)).get(20, TimeUnit.SECONDS);
+            client.invoke(Counter.add(1)).get();
             replicas.get(0).close();
             ClusterConfig next =
                     ClusterChange.of(cluster.config()).fastReads(true).next();
-            client.change(SignedChange.of(cluster.config(), next, keys)).get(20, TimeUnit.SECONDS);
+            client.change(SignedChange.of(cluster.config(), next, keys)).get();
 
             for (int sum = 2; sum < 10; sum++) {
-                assertThat(client.invoke(Counter.add(1)).get(20, TimeUnit.SECONDS))
-                        .isEqualTo(Counter.add(sum));
+                assertThat(client.invoke(Counter.add(1)).get()).isEqualTo(Counter.add(sum));
             }
         } finally {
             replicas.forEach(Replica::close);
@@ -119,15 +121,14 @@ class AwayDuringChangeTest {
         PublicKey next = ClusterFolder.newKey(directory.resolve("next.key"));
         try (ClusterAdmin admin = ClusterAdmin.connect(cluster.config(), cluster.client(1), keys)) {
             admin.change(ClusterChange.of(admin.cluster()).replicaKey(new ReplicaId(0), next))
-                    .get(20, TimeUnit.SECONDS);
-            admin.change(ClusterChange.of(admin.cluster()).fastReads(true)).get(20, TimeUnit.SECONDS);
-            await().atMost(20, TimeUnit.SECONDS)
-                    .until(() -> replicas.get(2).cluster().epoch().number() == 2);
+                    .get();
+            admin.change(ClusterChange.of(admin.cluster()).fastReads(true)).get();
+            eventually().until(() -> replicas.get(2).cluster().epoch().number() == 2);
 
             try (TestPeer inEpochOne = TestPeer.member(cluster, cluster.port(3), cluster.replica(0), 1)) {
                 assertThatIOException().isThrownBy(inEpochOne::receive);
             }
-            await().atMost(20, TimeUnit.SECONDS).ignoreExceptions().untilAsserted(() -> {
+            eventually().ignoreExceptions().untilAsserted(() -> {
                 try (TestPeer inEpochZero = TestPeer.member(cluster, cluster.port(3), cluster.replica(0), 0)) {
                     Envelope told = Envelope.unverified(inEpochZero.receive()).orElseThrow();
                     assertThat(told.type()).isEqualTo(MessageType.HANDOVER);
@@ -153,18 +154,16 @@ class AwayDuringChangeTest {
         }
         try (ClusterAdmin admin = ClusterAdmin.connect(cluster.config(), cluster.client(1), keys);
                 BftClient client = cluster.connect(0)) {
-            client.invoke(Counter.add(1)).get(20, TimeUnit.SECONDS);
+            client.invoke(Counter.add(1)).get();
             replicas.get(away).close();
-            admin.change(what.of(ClusterChange.of(admin.cluster()))).get(20, TimeUnit.SECONDS);
+            admin.change(what.of(ClusterChange.of(admin.cluster()))).get();
             // One that was removed tells the others how the epoch ended, and stops after 5 seconds.
-            await().atMost(20, TimeUnit.SECONDS)
-                    .until(() -> admin.cluster().n() == n || replicas.get(0).isRemoved());
+            eventually().until(() -> admin.cluster().n() == n || replicas.get(0).isRemoved());
             replicas.set(away, start(cluster, away, getsConfiguration ? admin.cluster() : cluster.config()));
 
-            await().atMost(30, TimeUnit.SECONDS)
-                    .until(() -> replicas.get(away).cluster().epoch().number() == 1);
+            eventually().until(() -> replicas.get(away).cluster().epoch().number() == 1);
             replicas.get(1).close(); // The one that may be faulty.
-            assertThat(client.invoke(Counter.add(1)).get(20, TimeUnit.SECONDS)).isNotEmpty();
+            assertThat(client.invoke(Counter.add(1)).get()).isNotEmpty();
         } finally {
             replicas.forEach(Replica::close);
         }

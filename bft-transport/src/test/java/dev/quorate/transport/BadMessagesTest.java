@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static dev.quorate.transport.ReplicaRig.rejections;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.ClientId;
@@ -32,6 +32,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.core.wire.proto.Wire;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.ReplicaRuntime;
 import java.io.IOException;
@@ -42,10 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Known peers that send messages which must not be believed: each is counted with its reason, and nothing else happens. */
-@Timeout(60)
 class BadMessagesTest {
     private static final SequenceNumber ONE = new SequenceNumber(1);
 
@@ -76,11 +75,11 @@ class BadMessagesTest {
         long before = rejections(replica, reason);
         long all = replica.status().rejectedMessages();
         from.send(frame);
-        await().until(() -> rejections(replica, reason) == before + 1);
+        eventually().until(() -> rejections(replica, reason) == before + 1);
         // What follows a bad message over the same connection, and over another one, is handled.
         primary.send(commit(2).frame());
         client.send(request(1).frame());
-        await().until(() -> protocol.messages().size() == handled + 2);
+        eventually().until(() -> protocol.messages().size() == handled + 2);
         assertThat(protocol.messages().subList(handled, handled + 2))
                 .containsExactlyInAnyOrder(commit(2).message(), request(1).message());
         assertThat(replica.status().rejectedMessages()).isEqualTo(all + 1);
@@ -180,7 +179,7 @@ class BadMessagesTest {
     @DisplayName("K1 A message of another membership")
     void k1WrongEpoch() throws IOException {
         primary.send(frame(wire(commit(1)).setMembershipEpoch(1)));
-        await().until(() -> rejections(replica, RejectionReason.WRONG_EPOCH) == 1);
+        eventually().until(() -> rejections(replica, RejectionReason.WRONG_EPOCH) == 1);
 
         assertThat(protocol.messages()).isEmpty();
         assertThat(replica.status().rejectedMessages())
@@ -245,7 +244,7 @@ class BadMessagesTest {
                 .toByteArray());
         PrePrepare header = new PrePrepare(new ReplicaId(0), View.ZERO, ONE, Digest.sha256(body), Optional.empty());
         primary.send(frame(wire(cluster.replicaSealer(0).seal(header)).setBody(copy(body))));
-        await().until(() -> protocol.messages().size() == 1);
+        eventually().until(() -> protocol.messages().size() == 1);
 
         assertThat(protocol.messages().get(0))
                 .isInstanceOfSatisfying(
@@ -289,7 +288,7 @@ class BadMessagesTest {
                         : List.of()));
         try (TestPeer again = TestPeer.member(cluster, cluster.port(1), cluster.client(0), 1)) {
             again.send(request(1).frame());
-            await().until(() -> rejections(replica, RejectionReason.WRONG_VIEW) == 1);
+            eventually().until(() -> rejections(replica, RejectionReason.WRONG_VIEW) == 1);
             assertThat(replica.status().rejectedMessages()).isEqualTo(1);
             assertThat(replica.status().surplusMessages()).isEqualTo(2);
         }

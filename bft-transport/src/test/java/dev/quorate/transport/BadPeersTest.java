@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static dev.quorate.transport.ReplicaRig.rejections;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
@@ -17,6 +17,7 @@ import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.SpareFiles;
 import dev.quorate.transport.channel.TransportLimits;
@@ -31,12 +32,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whoever connects to a replica and misbehaves before or instead of sending messages. */
-@Timeout(60)
 class BadPeersTest {
     private static final int SELF = 1;
 
@@ -74,7 +73,7 @@ class BadPeersTest {
     }
 
     private void awaitRejections(RejectionReason reason, long count) {
-        await().until(() -> rejections(replica, reason) >= count);
+        eventually().until(() -> rejections(replica, reason) >= count);
         assertThat(rejections(replica, reason)).isEqualTo(count);
     }
 
@@ -86,7 +85,7 @@ class BadPeersTest {
             client.send(cluster.clientSealer(0)
                     .seal(new Request(new RequestId(new ClientId(0), 1, 1), Bytes.copyOf(new byte[10])))
                     .frame());
-            await().until(() -> protocol.messages().size() == before + 1);
+            eventually().until(() -> protocol.messages().size() == before + 1);
         }
     }
 
@@ -157,11 +156,11 @@ class BadPeersTest {
     @DisplayName("X1 Half a frame, then FIN: a peer was killed, and is not blamed for it")
     void x1HalfAFrameThenFin() throws IOException {
         try (TestPeer peer = client(1)) {
-            await().until(() -> replica.status().connectedClients() == 1);
+            eventually().until(() -> replica.status().connectedClients() == 1);
             peer.sendLength(100);
             peer.sendRaw(new byte[50]);
         }
-        await().until(() -> replica.status().connectedClients() == 0);
+        eventually().until(() -> replica.status().connectedClients() == 0);
         assertUndisturbed();
         assertThat(rejections(replica, RejectionReason.MALFORMED)).isZero();
     }
@@ -285,9 +284,9 @@ class BadPeersTest {
             awaitRejections(RejectionReason.QUOTA_EXCEEDED, 1);
             assertUndisturbed();
             first.close();
-            await().until(() -> replica.status().connectedClients() == 1);
+            eventually().until(() -> replica.status().connectedClients() == 1);
             assertAnswers(second, 1);
-            await().untilAsserted(() -> {
+            eventually().untilAsserted(() -> {
                 try (TestPeer another = client(1)) {
                     assertAnswers(another, 1);
                 }
@@ -320,7 +319,7 @@ class BadPeersTest {
         }
         awaitRejections(RejectionReason.QUOTA_EXCEEDED, 1);
         try (TestPeer other = TestPeer.member(cluster, port(), cluster.replica(0), 0)) {
-            await().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(0)));
+            eventually().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(0)));
             assertThat(other).isNotNull();
         }
         restart(ReplicaRig.withSpareFiles(limits(), Long.MAX_VALUE / 2));
@@ -349,7 +348,7 @@ class BadPeersTest {
             // It gets keep-alives, and answers none.
             peer.awaitClosed();
         }
-        await().until(() -> replica.status().connectedClients() == 0);
+        eventually().until(() -> replica.status().connectedClients() == 0);
     }
 
     @Test

@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
@@ -19,13 +19,15 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -34,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A running cluster is changed while a client works. */
 class ChangingClusterTest {
-    private static final int WAIT_SECONDS = 30;
 
     @TempDir
     private Path directory;
@@ -89,18 +90,18 @@ class ChangingClusterTest {
     void aReplicaJoinsAndAnotherOneLeaves() throws Exception {
         Identity key = LocalCluster.newIdentity();
         ClusterConfig five =
-                change(ClusterChange.of(admin.cluster()).addReplica("127.0.0.1", TestPorts.next(), publicOf(key)));
+                change(ClusterChange.of(admin.cluster()).addReplica("127.0.0.1", Ports.next(), publicOf(key)));
         Replica newcomer = start(five, key, "store-4", List.of());
         replicas.add(newcomer);
         load.awaitMore(50);
-        await().atMost(WAIT_SECONDS, TimeUnit.SECONDS)
+        eventually()
                 .until(() -> newcomer.status().executed().isAfter(five.epoch().begin()));
 
         ClusterConfig four = change(ClusterChange.of(admin.cluster()).removeReplica(new ReplicaId(3)));
         load.awaitMore(50);
 
         assertThat(four.n()).isEqualTo(4);
-        await().atMost(WAIT_SECONDS, TimeUnit.SECONDS).until(replicas.get(3)::isRemoved);
+        eventually().until(replicas.get(3)::isRemoved);
         assertThat(replicas.get(3).isRunning()).isFalse();
         assertThat(newcomer.id()).isEqualTo(new ReplicaId(3));
         // The removed one has tried to tell it how the epoch ended.
@@ -146,12 +147,9 @@ class ChangingClusterTest {
                 .addClient(new ClientId(7), publicOf(another)));
 
         try (BftClient client = BftClient.connect(next, another)) {
-            assertThat(client.invoke(Counter.add(0)).get(WAIT_SECONDS, TimeUnit.SECONDS))
-                    .hasSize(Long.BYTES);
+            assertThat(client.invoke(Counter.add(0)).get()).hasSize(Long.BYTES);
         }
-        assertThatThrownBy(() -> leaving.invoke(Counter.add(0)).get(WAIT_SECONDS, TimeUnit.SECONDS))
-                .cause()
-                .isInstanceOf(InvocationException.class);
+        assertThatThrownBy(() -> leaving.invoke(Counter.add(0)).get()).cause().isInstanceOf(InvocationException.class);
         load.awaitMore(2);
         assertThat(load.client.cluster().limits().get(Limit.MAX_BATCH_REQUESTS)).isEqualTo(17);
         leaving.close();
@@ -179,13 +177,13 @@ class ChangingClusterTest {
             last = change(ClusterChange.of(admin.cluster()).limit(Limit.MAX_BATCH_REQUESTS, requests));
         }
         try (BftClient client = cluster.connect(2)) {
-            client.invoke(Counter.add(0)).get(WAIT_SECONDS, TimeUnit.SECONDS);
+            client.invoke(Counter.add(0)).get();
             assertThat(client.cluster()).isEqualTo(last);
         }
     }
 
     private ClusterConfig change(ClusterChange change) throws Exception {
-        return admin.change(change).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        return admin.change(change).get();
     }
 
     private static PublicKey publicOf(Identity identity) throws Exception {
@@ -221,7 +219,7 @@ class ChangingClusterTest {
 
         private void awaitMore(long count) {
             long until = last + count;
-            await().atMost(WAIT_SECONDS, TimeUnit.SECONDS).until(() -> last >= until || failure != null);
+            eventually().until(() -> last >= until || failure != null);
         }
 
         private void end() throws Exception {

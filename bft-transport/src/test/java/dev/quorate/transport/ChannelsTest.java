@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static dev.quorate.transport.ReplicaRig.rejections;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.RejectionReason;
@@ -18,6 +18,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.ReplicaRuntime;
@@ -31,10 +32,8 @@ import javax.net.ssl.SSLServerSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Channels between replicas: who dials, what happens when one breaks, and bounds on what waits. */
-@Timeout(60)
 class ChannelsTest {
     private LocalCluster cluster;
 
@@ -55,8 +54,8 @@ class ChannelsTest {
         FakeProtocol one = new FakeProtocol();
         try (ReplicaRuntime first = ReplicaRig.start(cluster, 0, zero);
                 ReplicaRuntime second = ReplicaRig.start(cluster, 1, one)) {
-            await().until(() -> connectionsOf(zero, 1).size() == 1);
-            await().until(() -> connectionsOf(one, 0).size() == 1);
+            eventually().until(() -> connectionsOf(zero, 1).size() == 1);
+            eventually().until(() -> connectionsOf(one, 0).size() == 1);
             assertThat(zero.events()).first().isInstanceOf(Event.Started.class);
             assertThat(one.events()).first().isInstanceOf(Event.Started.class);
             assertThat(first.status().connectedReplicas()).containsExactly(new ReplicaId(1));
@@ -74,11 +73,11 @@ class ChannelsTest {
                 int expected = round;
                 try (TestPeer peer = TestPeer.accept(server)) {
                     peer.greet(cluster.config(), 0);
-                    await().until(() -> connectionsOf(protocol, 1).size() == expected);
+                    eventually().until(() -> connectionsOf(protocol, 1).size() == expected);
                     assertThat(replica.status().connectedReplicas()).containsExactly(new ReplicaId(1));
                 }
             }
-            await().until(() -> replica.status().connectedReplicas().isEmpty());
+            eventually().until(() -> replica.status().connectedReplicas().isEmpty());
             Event connected = new Event.PeerConnected(new ReplicaId(1));
             Event disconnected = new Event.PeerDisconnected(new ReplicaId(1));
             assertThat(protocol.events())
@@ -96,11 +95,12 @@ class ChannelsTest {
             for (int round = 1; round <= 3; round++) {
                 int expected = round;
                 try (ReplicaRuntime one = ReplicaRig.start(cluster, 1, higher)) {
-                    await().until(() -> connectionsOf(lower, 1).size() == expected
-                            && connectionsOf(higher, 0).size() == expected);
+                    eventually()
+                            .until(() -> connectionsOf(lower, 1).size() == expected
+                                    && connectionsOf(higher, 0).size() == expected);
                     assertThat(one.isRunning()).isTrue();
                 }
-                await().until(() -> zero.status().connectedReplicas().isEmpty());
+                eventually().until(() -> zero.status().connectedReplicas().isEmpty());
             }
         }
     }
@@ -110,14 +110,14 @@ class ChannelsTest {
         FakeProtocol protocol = new FakeProtocol();
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol);
                 TestPeer old = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0)) {
-            await().until(() -> connectionsOf(protocol, 0).size() == 1);
+            eventually().until(() -> connectionsOf(protocol, 0).size() == 1);
             try (TestPeer current = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0)) {
                 old.awaitClosed();
-                await().until(() -> connectionsOf(protocol, 0).size() == 2);
+                eventually().until(() -> connectionsOf(protocol, 0).size() == 2);
                 assertThat(replica.status().connectedReplicas()).containsExactly(new ReplicaId(0));
                 Commit commit = new Commit(new ReplicaId(0), View.ZERO, new SequenceNumber(1), Digest.sha256());
                 current.send(cluster.replicaSealer(0).seal(commit).frame());
-                await().until(() -> protocol.messages().equals(List.of(commit)));
+                eventually().until(() -> protocol.messages().equals(List.of(commit)));
                 // Replaced, not lost: nobody is to suspect a primary for that.
                 assertThat(protocol.events()).doesNotContain(new Event.PeerDisconnected(new ReplicaId(0)));
             }
@@ -131,7 +131,7 @@ class ChannelsTest {
                 ReplicaRuntime replica = ReplicaRig.start(cluster, 0, new FakeProtocol());
                 TestPeer peer = TestPeer.accept(server)) {
             peer.awaitClosed();
-            await().until(() -> rejections(replica, RejectionReason.WRONG_SENDER) > 0);
+            eventually().until(() -> rejections(replica, RejectionReason.WRONG_SENDER) > 0);
             assertThat(replica.status().connectedReplicas()).isEmpty();
         }
     }
@@ -143,7 +143,7 @@ class ChannelsTest {
                 ReplicaRuntime replica = ReplicaRig.start(cluster, 0, new FakeProtocol());
                 TestPeer peer = TestPeer.accept(server)) {
             peer.awaitClosed();
-            await().until(() -> rejections(replica, RejectionReason.WRONG_SENDER) > 0);
+            eventually().until(() -> rejections(replica, RejectionReason.WRONG_SENDER) > 0);
             assertThat(replica.status().connectedReplicas()).isEmpty();
         }
     }
@@ -165,7 +165,7 @@ class ChannelsTest {
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 3, protocol);
                 TestPeer deaf = TestPeer.member(cluster, cluster.port(3), cluster.replica(0), 0);
                 TestPeer reader = TestPeer.member(cluster, cluster.port(3), cluster.replica(1), 0)) {
-            await().until(() -> replica.status().connectedReplicas().size() == 2);
+            eventually().until(() -> replica.status().connectedReplicas().size() == 2);
             for (int round = 1; round <= rounds; round++) {
                 Commit next = new Commit(new ReplicaId(1), View.ZERO, new SequenceNumber(round), Digest.sha256());
                 reader.send(cluster.replicaSealer(1).seal(next).frame());
@@ -200,7 +200,7 @@ class ChannelsTest {
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 3, protocol);
                 TestPeer client = TestPeer.member(cluster, cluster.port(3), cluster.client(0), 1)) {
             CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> send(client, request.frame(), flood));
-            await().until(() -> replica.metrics().framesReceived() >= bound);
+            eventually().until(() -> replica.metrics().framesReceived() >= bound);
             // A read may hold more than the one frame that filled the queue; what follows stays in the kernel.
             assertThat(sending).isNotDone();
             assertThat(replica.metrics().framesReceived()).isLessThan(bound + 64);
@@ -211,7 +211,7 @@ class ChannelsTest {
             }
             gate.countDown();
             sending.get();
-            await().until(() -> handled.get() == flood);
+            eventually().until(() -> handled.get() == flood);
         } finally {
             gate.countDown();
         }

@@ -20,21 +20,21 @@ import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLServerSocket;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A client's side of things. */
-@Timeout(120)
 class ClientTest {
     private final List<Replica> replicas = new ArrayList<>();
 
@@ -64,7 +64,7 @@ class ClientTest {
     void aReplicaGetsAllThatIsUnderWayHoweverLargeItIs() throws IOException {
         // No retransmission helps.
         LocalCluster patient = LocalCluster.of(
-                4, 1, Limits.defaults().with(Limit.CLIENT_RETRY, 600_000).with(Limit.CLIENT_TIMEOUT, 600_000));
+                4, 1, Patience.limits().with(Limit.CLIENT_RETRY, 600_000).with(Limit.CLIENT_TIMEOUT, 600_000));
         int size = patient.config().limits().get(Limit.MAX_OPERATION_BYTES);
         try (SSLServerSocket first = TestPeer.listen(patient.port(0), patient.replica(0));
                 SSLServerSocket second = TestPeer.listen(patient.port(1), patient.replica(1));
@@ -103,7 +103,7 @@ class ClientTest {
     /** Operations are gathered for a moment, to share a signature; an ordered read that was called later overtook them. */
     @Test
     void operationsAreOrderedInTheOrderOfTheCalls() throws IOException {
-        LocalCluster cluster = started(1, Limits.defaults());
+        LocalCluster cluster = started(1, Patience.limits());
         try (BftClient client = cluster.connect(0)) {
             // Called on the client's own thread, so that both calls are there before it does anything.
             CompletableFuture<byte[]> read = client.invoke(Counter.add(1)).thenCompose(one -> {
@@ -117,7 +117,7 @@ class ClientTest {
     @Test
     void theFirstRequestsOfNewClientsNeedNoRetransmission() throws IOException {
         // Longer than the test may take.
-        LocalCluster cluster = started(32, Limits.defaults().with(Limit.CLIENT_RETRY, 600_000));
+        LocalCluster cluster = started(32, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
         List<BftClient> clients = new ArrayList<>();
         List<CompletableFuture<byte[]>> results = new ArrayList<>();
         for (int id = 0; id < 32; id++) {
@@ -135,7 +135,7 @@ class ClientTest {
 
     @Test
     void clientsOfOneIdentityHaveSessionsOfTheirOwn() throws IOException {
-        LocalCluster cluster = started(1, Limits.defaults().with(Limit.CLIENT_RETRY, 600_000));
+        LocalCluster cluster = started(1, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
         try (BftClient first = cluster.connect(0);
                 BftClient second = cluster.connect(0)) {
             for (int round = 0; round < 20; round++) {
@@ -149,7 +149,7 @@ class ClientTest {
     /** The client's clock was decades ahead when its first sessions began, and is right now. */
     @Test
     void aClientWhoseClockWasSetBackIsServed() throws IOException {
-        LocalCluster cluster = started(1, Limits.defaults().with(Limit.SESSIONS_PER_CLIENT, 2));
+        LocalCluster cluster = started(1, Patience.limits().with(Limit.SESSIONS_PER_CLIENT, 2));
         for (long session = 4_070_000_000_000_000L; session < 4_070_000_000_000_004L; session++) {
             RequestId id = new RequestId(new ClientId(0), session, 1);
             try (TestPeer earlier = TestPeer.member(cluster, cluster.port(0), cluster.client(0), session)) {
@@ -168,7 +168,7 @@ class ClientTest {
 
     @Test
     void aClientThatWasThereBeforeTheReplicasIsServedOnceTheyCome() throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1, Limits.defaults().with(Limit.CLIENT_RETRY, 600_000));
+        LocalCluster cluster = LocalCluster.of(4, 1, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
         try (BftClient client = cluster.connect(0)) {
             CompletableFuture<byte[]> result = client.invoke(Counter.add(7));
             for (int id = 0; id < 4; id++) {
@@ -193,9 +193,9 @@ class ClientTest {
 
     @Test
     void closeMayBeCalledWhereAResultIsCompleted() throws Exception {
-        LocalCluster cluster = started(1, Limits.defaults());
+        LocalCluster cluster = started(1, Patience.limits());
         BftClient client = cluster.connect(0);
-        client.invoke(Counter.add(1)).thenRun(client::close).get(30, TimeUnit.SECONDS);
+        client.invoke(Counter.add(1)).thenRun(client::close).get();
         assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.CLOSED);
     }
 
@@ -204,16 +204,15 @@ class ClientTest {
         LocalCluster cluster = LocalCluster.of(4, 1);
         replicas.add(cluster.start(2));
         try (BftClient client = cluster.connect(0)) {
-            var answers = client.inspect();
-            assertThat(answers.get(new ReplicaId(2)).join().replica()).isEqualTo(new ReplicaId(2));
-            assertFails(() -> answers.get(new ReplicaId(0)).join(), Reason.TIMEOUT);
+            assertThat(Patience.inspect(client, 2).replica()).isEqualTo(new ReplicaId(2));
+            assertFails(() -> client.inspect().get(new ReplicaId(0)).join(), Reason.TIMEOUT);
         }
     }
 
     @Test
     void invocationTimesOutWithoutAQuorum() throws IOException {
         LocalCluster cluster = LocalCluster.of(
-                4, 1, Limits.defaults().with(Limit.CLIENT_RETRY, 50).with(Limit.CLIENT_TIMEOUT, 100));
+                4, 1, Patience.limits().with(Limit.CLIENT_RETRY, 50).with(Limit.CLIENT_TIMEOUT, 100));
         try (BftClient client = cluster.connect(0)) {
             assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.TIMEOUT);
         }
@@ -221,7 +220,7 @@ class ClientTest {
 
     @Test
     void theOperationLimitHoldsToTheByte() throws IOException {
-        LocalCluster cluster = started(1, Limits.defaults().with(Limit.MAX_OPERATION_BYTES, 8));
+        LocalCluster cluster = started(1, Patience.limits().with(Limit.MAX_OPERATION_BYTES, 8));
         try (BftClient client = cluster.connect(0)) {
             assertThat(Counter.sum(client.invoke(Counter.add(3)).join())).isEqualTo(3);
             assertThatThrownBy(() -> client.invoke(new byte[9]))
@@ -232,7 +231,7 @@ class ClientTest {
 
     @Test
     void aServiceThatThrowsIsReportedAsSuch() throws IOException {
-        LocalCluster cluster = started(1, Limits.defaults());
+        LocalCluster cluster = started(1, Patience.limits());
         try (BftClient client = cluster.connect(0)) {
             // Not the 8 bytes that the counter takes.
             assertFails(() -> client.invoke(new byte[1]).join(), Reason.SERVICE_FAILED);
@@ -242,7 +241,7 @@ class ClientTest {
 
     @Test
     void tooManyWaitingInvocationsAreRefused() throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1, Limits.defaults().with(Limit.REQUESTS_PER_SESSION, 1));
+        LocalCluster cluster = LocalCluster.of(4, 1, Patience.limits().with(Limit.REQUESTS_PER_SESSION, 1));
         try (BftClient client = cluster.connect(0)) {
             List<CompletableFuture<byte[]>> waiting = new ArrayList<>();
             for (int i = 0; i < 65; i++) {

@@ -1,12 +1,11 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
@@ -16,17 +15,18 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A cluster of which one replica and one client never read what they are sent. */
-@Timeout(120)
+@Tag("long")
 class DeafPeersTest {
     /** It connects to all others; as the primary of the first view it gets replaced before the test begins. */
     private static final int DEAF = 0;
@@ -48,8 +48,7 @@ class DeafPeersTest {
         LocalCluster cluster = LocalCluster.of(
                 4,
                 2,
-                Limits.defaults()
-                        .with(Limit.CLIENT_TIMEOUT, 60_000)
+                Patience.limits()
                         // So that little fits into a queue.
                         .with(Limit.MAX_BATCH_REQUESTS, 4)
                         // So that each replica sends the whole of each result.
@@ -68,12 +67,11 @@ class DeafPeersTest {
             open.add(0, connection);
         }
         for (Replica replica : replicas) {
-            await().atMost(30, TimeUnit.SECONDS)
-                    .until(() -> replica.status().connectedReplicas().contains(new ReplicaId(DEAF)));
+            eventually().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(DEAF)));
         }
         BftClient client = cluster.connect(0);
         open.add(0, client);
-        client.invoke(new byte[1]).get(60, TimeUnit.SECONDS);
+        client.invoke(new byte[1]).get();
         Bytes request = cluster.clientSealer(1)
                 .seal(new Request(new RequestId(new ClientId(1), 1, 1), Bytes.wrap(new byte[1])))
                 .frame();
@@ -82,7 +80,7 @@ class DeafPeersTest {
         // Each is completed before the next is asked for: whoever waited for those two would show.
         int rounds = 0;
         while (replicas.stream().anyMatch(replica -> dropped(replica) == 0)) {
-            client.invoke(new byte[1]).get(60, TimeUnit.SECONDS);
+            client.invoke(new byte[1]).get();
             for (TestPeer connection : deafClient) {
                 connection.send(request); // Is answered again each time.
             }
@@ -90,7 +88,7 @@ class DeafPeersTest {
         }
         byte[] large = new byte[LARGE_BYTES];
         for (int i = 0; i < 10; i++) {
-            client.invoke(large).get(60, TimeUnit.SECONDS);
+            client.invoke(large).get();
         }
         assertThat(rounds).isPositive();
         assertThat(replicas).allMatch(Replica::isRunning);

@@ -1,7 +1,7 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
@@ -12,21 +12,22 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Event;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Four replicas and clients over real sockets. */
-@Timeout(60)
 class EndToEndTest {
     private LocalCluster cluster;
     private final List<Replica> replicas = new ArrayList<>();
@@ -80,18 +81,17 @@ class EndToEndTest {
     @Test
     void oneBackupLessDoesNotStopTheOthersAndItCatchesUpWhenItReturns() throws Exception {
         try (BftClient client = cluster.connect(0)) {
-            assertThat(Counter.sum(client.invoke(Counter.add(1)).get(10, TimeUnit.SECONDS)))
-                    .isEqualTo(1);
+            assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(1);
             replicas.get(3).close();
             assertThat(replicas.get(3).isRunning()).isFalse();
             for (int i = 0; i < 10; i++) {
-                client.invoke(Counter.add(1)).get(10, TimeUnit.SECONDS);
+                client.invoke(Counter.add(1)).get();
             }
             replicas.set(3, cluster.start(3));
-            await().until(() -> replicas.get(3).status().executed().value()
-                    >= replicas.get(0).status().executed().value());
-            assertThat(Counter.sum(client.invoke(Counter.add(1)).get(10, TimeUnit.SECONDS)))
-                    .isEqualTo(12);
+            eventually()
+                    .until(() -> replicas.get(3).status().executed().value()
+                            >= replicas.get(0).status().executed().value());
+            assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(12);
         }
     }
 
@@ -99,11 +99,9 @@ class EndToEndTest {
     @DisplayName("N2 Without its primary the cluster goes on in another view")
     void n2PrimaryIsGone() throws Exception {
         try (BftClient client = cluster.connect(0)) {
-            assertThat(Counter.sum(client.invoke(Counter.add(1)).get(10, TimeUnit.SECONDS)))
-                    .isEqualTo(1);
+            assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(1);
             replicas.get(0).close();
-            assertThat(Counter.sum(client.invoke(Counter.add(1)).get(30, TimeUnit.SECONDS)))
-                    .isEqualTo(2);
+            assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(2);
             assertThat(replicas.get(1).status().view().number()).isPositive();
         }
     }
@@ -112,7 +110,7 @@ class EndToEndTest {
     @DisplayName("V11 A NEW-VIEW that is larger than a frame begins its view")
     void v11NewViewLargerThanAFrame() throws Exception {
         int frame = Limit.MAX_FRAME_BYTES.min();
-        LocalCluster small = LocalCluster.of(4, 1, Limits.defaults().with(Limit.MAX_FRAME_BYTES, frame));
+        LocalCluster small = LocalCluster.of(4, 1, Patience.limits().with(Limit.MAX_FRAME_BYTES, frame));
         List<Integer> arrived = new CopyOnWriteArrayList<>();
         ReplicaObserver observer = new ReplicaObserver() {
             @Override
@@ -130,11 +128,10 @@ class EndToEndTest {
                 members.add(small.builder(id).observer(observer).start());
             }
             for (int i = 1; i <= 30; i++) {
-                client.invoke(Counter.add(1)).get(30, TimeUnit.SECONDS);
+                client.invoke(Counter.add(1)).get();
             }
             members.get(0).close();
-            assertThat(Counter.sum(client.invoke(Counter.add(1)).get(30, TimeUnit.SECONDS)))
-                    .isEqualTo(31);
+            assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(31);
             // What each of the 30 batches prepared with is in it, three times.
             assertThat(arrived).isNotEmpty().allMatch(size -> size > 4 * frame);
         } finally {
@@ -145,7 +142,7 @@ class EndToEndTest {
     @Test
     void batchesLargerThanAFrameAreOrdered() throws Exception {
         LocalCluster small =
-                LocalCluster.of(4, 1, Limits.defaults().with(Limit.MAX_FRAME_BYTES, Limit.MAX_FRAME_BYTES.min()));
+                LocalCluster.of(4, 1, Patience.limits().with(Limit.MAX_FRAME_BYTES, Limit.MAX_FRAME_BYTES.min()));
         List<Replica> members = new ArrayList<>();
         try (BftClient client = small.connect(0)) {
             for (int id = 0; id < 4; id++) {
@@ -156,8 +153,7 @@ class EndToEndTest {
                 results.add(client.invoke(Counter.add(1)));
             }
             for (int i = 1; i <= 500; i++) {
-                assertThat(Counter.sum(results.get(i - 1).get(30, TimeUnit.SECONDS)))
-                        .isEqualTo(i);
+                assertThat(Counter.sum(results.get(i - 1).get())).isEqualTo(i);
             }
         } finally {
             members.forEach(Replica::close);
@@ -168,7 +164,8 @@ class EndToEndTest {
     void inspectionTellsWhereEachReplicaStands() {
         try (BftClient client = cluster.connect(0)) {
             client.invoke(Counter.add(1)).join();
-            await().untilAsserted(() -> {
+            // A query times out after two seconds, and is then repeated.
+            eventually().ignoreException(CompletionException.class).untilAsserted(() -> {
                 Map<ReplicaId, CompletableFuture<ReplicaStatus>> answers = client.inspect();
                 assertThat(answers).hasSize(4);
                 answers.forEach((id, answer) -> {
@@ -185,7 +182,7 @@ class EndToEndTest {
 
     @Test
     void theClusterGoesOnWhileItsStatesAreWritten() throws IOException {
-        Limits limits = Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8);
+        Limits limits = Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8);
         LocalCluster slow = LocalCluster.of(4, 1, limits);
         List<SlowlyWritten> services = new ArrayList<>();
         List<Replica> slowReplicas = new ArrayList<>();
@@ -205,8 +202,9 @@ class EndToEndTest {
                 for (int i = 6; i <= 20; i++) {
                     assertThat(client.invoke(Counter.add(i)).join()).isEqualTo(Counter.add(i));
                 }
-                await().until(() -> slowReplicas.stream()
-                        .allMatch(replica -> replica.status().stable().value() >= 12));
+                eventually()
+                        .until(() -> slowReplicas.stream()
+                                .allMatch(replica -> replica.status().stable().value() >= 12));
             }
         } finally {
             services.forEach(SlowlyWritten::writeOn);

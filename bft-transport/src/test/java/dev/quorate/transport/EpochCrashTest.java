@@ -1,7 +1,7 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterAdmin;
@@ -12,18 +12,18 @@ import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica stops after it has stored how its epoch ended, and before it has stored the next configuration. */
 class EpochCrashTest {
-    private static final int WAIT_SECONDS = 30;
 
     @TempDir
     private Path directory;
@@ -53,18 +53,17 @@ class EpochCrashTest {
                 cluster.client(0),
                 List.of(cluster.replica(0), cluster.replica(1), cluster.replica(2)))) {
             admin.change(ClusterChange.of(cluster.config()).limit(Limit.PIPELINE_DEPTH, 3))
-                    .get(WAIT_SECONDS, TimeUnit.SECONDS);
+                    .get();
         }
-        await().atMost(WAIT_SECONDS, TimeUnit.SECONDS).until(() -> !victim.isRunning());
+        eventually().until(() -> !victim.isRunning());
         victim.close();
 
         Replica again = start(cluster, files);
         replicas.add(again);
-        await().atMost(WAIT_SECONDS, TimeUnit.SECONDS)
-                .until(() -> again.cluster().epoch().number() == 1 && again.isRunning());
+        eventually().until(() -> again.cluster().epoch().number() == 1 && again.isRunning());
         replicas.get(1).close();
         try (BftClient client = cluster.connect(0)) {
-            assertThat(client.invoke(Counter.add(1)).get(WAIT_SECONDS, TimeUnit.SECONDS))
+            assertThat(client.invoke(Counter.add(1)).get())
                     .as("the replica is needed now")
                     .isEqualTo(Counter.add(1));
         }

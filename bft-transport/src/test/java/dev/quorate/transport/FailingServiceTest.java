@@ -1,13 +1,11 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.InvocationException;
-import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaListener;
@@ -15,21 +13,19 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Services that fail, or hang, in a cluster of real replicas. */
-@Timeout(120)
 class FailingServiceTest {
     private static final int VICTIM = 3;
     private static final long FATAL = 13;
@@ -44,7 +40,7 @@ class FailingServiceTest {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = LocalCluster.of(4, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000));
+        cluster = LocalCluster.of(4, 1);
         for (int id = 0; id < 4; id++) {
             Replica.Builder builder = cluster.builder(id);
             if (id == VICTIM) {
@@ -65,10 +61,6 @@ class FailingServiceTest {
         released.countDown();
         client.close();
         replicas.forEach(Replica::close);
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(60, TimeUnit.SECONDS);
     }
 
     private void add(long number, long sum) {
@@ -96,7 +88,7 @@ class FailingServiceTest {
     void l7AnErrorStopsTheReplica() throws InterruptedException {
         add(1, 1);
         add(FATAL, 14);
-        assertThat(stopped.await(60, TimeUnit.SECONDS)).isTrue();
+        stopped.await();
         assertThat(replicas.get(VICTIM).isRunning()).isFalse();
         add(1, 15);
         assertThat(replicas.subList(0, VICTIM)).allMatch(Replica::isRunning);
@@ -106,7 +98,7 @@ class FailingServiceTest {
     @DisplayName("L7 a service that hangs holds up nobody else, and not its replica's protocol")
     void l7AHangingServiceHoldsUpNobody() throws InterruptedException {
         add(ENDLESS, 17);
-        assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
+        reached.await();
         Replica hanging = replicas.get(VICTIM);
         for (int i = 1; i <= 10; i++) {
             add(1, 17 + i);

@@ -7,16 +7,16 @@ import com.google.protobuf.MessageLite;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Replica;
 import dev.quorate.core.runtime.RuntimeProvider;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.security.Security;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** What the application around a replica or a client has done to the Java platform and to the class path. */
-@Timeout(60)
 @Isolated("it changes the list of security providers")
 class HostApplicationTest {
     /** The platform's TLS does not take keys of Bouncy Castle, which some applications put first. */

@@ -1,28 +1,27 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whoever vouches for a wrong state is named by the others, not only by itself. */
-@Timeout(120)
 class LiarsTest {
     private static final int LIAR = 3;
 
@@ -68,18 +67,18 @@ class LiarsTest {
             "G2 a replica with a wrong state or wrong results is named by the others, and by the status that clients get")
     void g2AWrongStateIsNamedByTheOthers(Lie lie) throws IOException {
         LocalCluster cluster = LocalCluster.of(
-                4, 1, Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4));
+                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4));
         List<Replica> replicas = new ArrayList<>();
         try (BftClient client = cluster.connect(0)) {
             for (int id = 0; id < 4; id++) {
                 Replica.Builder builder = cluster.builder(id);
                 replicas.add((id == LIAR ? builder.service(new Liar(lie)) : builder).start());
             }
-            await().atMost(60, TimeUnit.SECONDS).until(() -> {
+            eventually().until(() -> {
                 client.invoke(Counter.add(1)).join();
                 return replicas.get(0).status().faulty().equals(List.of(new ReplicaId(LIAR)));
             });
-            assertThat(client.inspect().get(new ReplicaId(0)).join().faulty()).containsExactly(new ReplicaId(LIAR));
+            assertThat(Patience.inspect(client, 0).faulty()).containsExactly(new ReplicaId(LIAR));
         } finally {
             replicas.forEach(Replica::close);
         }

@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
@@ -23,6 +23,8 @@ import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.driver.ReplicaRuntime;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -35,11 +37,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Starting, stopping, and what stops a replica. */
-@Timeout(60)
 @Isolated("it counts threads")
 class LifecycleTest {
     private static final TimerId TIMER = new TimerId(TimerId.Kind.STATUS, View.ZERO);
@@ -60,7 +60,7 @@ class LifecycleTest {
 
     @Test
     void closeLeavesNoThreadBehind() throws IOException {
-        await().until(() -> ourThreads().isEmpty());
+        eventually().until(() -> ourThreads().isEmpty());
         List<AutoCloseable> all = new ArrayList<>();
         for (int id = 0; id < 4; id++) {
             all.add(cluster.start(id));
@@ -78,7 +78,8 @@ class LifecycleTest {
         second.close();
         second.close();
         // The last client ends the shared loop, which takes its leave by itself.
-        await().untilAsserted(() -> assertThat(ourThreads()).noneMatch(name -> name.startsWith("quorate-client-io")));
+        eventually()
+                .untilAsserted(() -> assertThat(ourThreads()).noneMatch(name -> name.startsWith("quorate-client-io")));
         for (AutoCloseable closeable : all) {
             assertThat(((Replica) closeable).isRunning()).isTrue();
             ((Replica) closeable).close();
@@ -86,7 +87,7 @@ class LifecycleTest {
             assertThat(((Replica) closeable).isRunning()).isFalse();
         }
         // A helper thread without work ends by itself.
-        await().untilAsserted(() -> assertThat(ourThreads()).isEmpty());
+        eventually().untilAsserted(() -> assertThat(ourThreads()).isEmpty());
     }
 
     @Test
@@ -95,7 +96,7 @@ class LifecycleTest {
         Thread.currentThread().interrupt();
         replica.close();
         assertThat(Thread.interrupted()).isTrue();
-        await().until(() -> ourThreads().isEmpty());
+        eventually().until(() -> ourThreads().isEmpty());
     }
 
     @Test
@@ -106,7 +107,7 @@ class LifecycleTest {
                     .hasMessageContaining("replica 0 cannot listen at 127.0.0.1:" + cluster.port(0));
             assertThat(first.isRunning()).isTrue();
         }
-        await().until(() -> ourThreads().isEmpty());
+        eventually().until(() -> ourThreads().isEmpty());
     }
 
     @Test
@@ -119,7 +120,7 @@ class LifecycleTest {
                 .isInstanceOf(ConfigException.class);
         assertThatThrownBy(() -> BftClient.connect(cluster.config(), LocalCluster.newIdentity()))
                 .isInstanceOf(ConfigException.class);
-        await().until(() -> ourThreads().isEmpty());
+        eventually().until(() -> ourThreads().isEmpty());
     }
 
     @Test
@@ -133,7 +134,7 @@ class LifecycleTest {
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol);
                 TestPeer peer = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0)) {
             peer.awaitClosed();
-            await().until(() -> !replica.isRunning());
+            eventually().until(() -> !replica.isRunning());
             assertThat(replica.status().connectedClients()).isZero();
             // Effects beside the halt are not applied, but for what may explain it.
             assertThat(replica.metrics().batchesCommitted()).isEqualTo(1);
@@ -146,10 +147,11 @@ class LifecycleTest {
         FakeProtocol protocol = new FakeProtocol(
                 event -> event instanceof Event.Started ? List.of(new Effect.Halt("a test says so")) : List.of());
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol)) {
-            await().until(() -> !replica.isRunning());
-            await().untilAsserted(() -> assertThatThrownBy(
-                            () -> TestPeer.plain(cluster.port(1)).close())
-                    .isInstanceOf(ConnectException.class));
+            eventually().until(() -> !replica.isRunning());
+            eventually()
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> TestPeer.plain(cluster.port(1)).close())
+                            .isInstanceOf(ConnectException.class));
         }
     }
 
@@ -178,7 +180,7 @@ class LifecycleTest {
         Effect start = new Effect.StartTimer(TIMER, Duration.ofMillis(1));
         FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Started ? List.of(start) : List.of());
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol, observer)) {
-            await().until(() -> heard.stream().anyMatch(Event.Drained.class::isInstance));
+            eventually().until(() -> heard.stream().anyMatch(Event.Drained.class::isInstance));
             assertThat(replica.isRunning()).isTrue();
         }
         assertThat(heard)
@@ -200,7 +202,7 @@ class LifecycleTest {
             return List.of(new Effect.StartTimer(TIMER, Duration.ofMillis(5)));
         });
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol)) {
-            await().until(() -> !replica.isRunning());
+            eventually().until(() -> !replica.isRunning());
             assertThat(replica.status().ordered()).isEqualTo(new SequenceNumber(3));
         }
     }
@@ -211,7 +213,7 @@ class LifecycleTest {
                 ? List.of(new Effect.TakeSnapshot(new SequenceNumber(1), Bookkeeping.of(Bytes.EMPTY)))
                 : List.of());
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol, new BrokenService())) {
-            await().until(() -> !replica.isRunning());
+            eventually().until(() -> !replica.isRunning());
         }
     }
 
@@ -259,7 +261,7 @@ class LifecycleTest {
         started.countDown();
         closed.await();
         assertThat(replica[0].isRunning()).isFalse();
-        await().until(() -> ourThreads().isEmpty());
+        eventually().until(() -> ourThreads().isEmpty());
     }
 
     @Test
@@ -275,7 +277,7 @@ class LifecycleTest {
                         new Effect.StartTimer(other, Duration.ofMillis(100)))
                 : List.of());
         try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol)) {
-            await().until(() -> protocol.events().contains(new Event.TimerFired(other)));
+            eventually().until(() -> protocol.events().contains(new Event.TimerFired(other)));
             assertThat(replica.isRunning()).isTrue();
             assertThat(protocol.events())
                     .filteredOn(event -> !(event instanceof Event.Started))

@@ -1,12 +1,11 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Replica;
@@ -23,6 +22,9 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,15 +32,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Every call that a listener gets, in a scenario that causes it. */
-@Timeout(120)
 class ListenerTest {
     private final List<String> heard = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -50,10 +48,6 @@ class ListenerTest {
         }
     }
 
-    private static ConditionFactory eventually() {
-        return await().atMost(60, TimeUnit.SECONDS);
-    }
-
     private Replica start(Replica.Builder builder) throws IOException {
         Replica replica = builder.start();
         open.add(replica);
@@ -61,18 +55,13 @@ class ListenerTest {
     }
 
     private static void add(BftClient client, long number) throws Exception {
-        client.invoke(Counter.add(number)).get(60, TimeUnit.SECONDS);
+        client.invoke(Counter.add(number)).get();
     }
 
     @Test
     void whatBecomesOfARequestOfCheckpointsAndOfThePrimary() throws Exception {
         LocalCluster cluster = LocalCluster.of(
-                4,
-                1,
-                Limits.defaults()
-                        .with(Limit.CLIENT_TIMEOUT, 60_000)
-                        .with(Limit.CHECKPOINT_INTERVAL, 1)
-                        .with(Limit.WINDOW, 2));
+                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 1).with(Limit.WINDOW, 2));
         Replica primary = start(cluster.builder(0));
         // Any of the backups may be the one that only follows the others.
         List<ReplicaId> suspects = new CopyOnWriteArrayList<>();
@@ -106,12 +95,7 @@ class ListenerTest {
     @Test
     void aStateThatDiffersAndItsRepair() throws Exception {
         LocalCluster cluster = LocalCluster.of(
-                4,
-                1,
-                Limits.defaults()
-                        .with(Limit.CLIENT_TIMEOUT, 60_000)
-                        .with(Limit.CHECKPOINT_INTERVAL, 2)
-                        .with(Limit.WINDOW, 4));
+                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4));
         start(cluster.builder(0));
         start(cluster.builder(1));
         start(cluster.builder(2));
@@ -132,8 +116,7 @@ class ListenerTest {
         LocalCluster cluster = LocalCluster.of(
                 4,
                 1,
-                Limits.defaults()
-                        .with(Limit.CLIENT_TIMEOUT, 60_000)
+                Patience.limits()
                         .with(Limit.STATUS_INTERVAL, 10)
                         .with(Limit.IDLE_STATUS_INTERVAL, 10)
                         .with(Limit.CHECKPOINT_INTERVAL, 1)
@@ -157,7 +140,7 @@ class ListenerTest {
 
     @Test
     void requestsThatAreNotKeptOrPassedOver() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000));
+        LocalCluster cluster = LocalCluster.of(4, 1);
         for (int id = 1; id < 4; id++) {
             start(id == 1 ? cluster.builder(1).listener(new Words()) : cluster.builder(id));
         }
@@ -185,7 +168,7 @@ class ListenerTest {
 
     @Test
     void aPrimaryThatSaysTwoThings() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 60_000));
+        LocalCluster cluster = LocalCluster.of(4, 1);
         start(cluster.builder(1).listener(new Words()));
         TestPeer primary = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0);
         open.add(primary);

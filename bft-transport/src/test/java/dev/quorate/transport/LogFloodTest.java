@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.driver.ReplicaRuntime;
 import java.io.IOException;
 import java.util.List;
@@ -13,11 +14,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** Whoever connects again and again does not fill a disk with log lines. */
-@Timeout(60)
 class LogFloodTest {
     /** Ids that no other test has: they log at the same time. */
     private static final int SELF = 41;

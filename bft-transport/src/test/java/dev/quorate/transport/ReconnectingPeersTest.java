@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static dev.quorate.transport.ReplicaRig.rejections;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Identity;
@@ -15,6 +15,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.ReplicaRuntime;
@@ -25,10 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Whoever comes back again and again, and each time leaves behind what is not handled yet. */
-@Timeout(60)
 class ReconnectingPeersTest {
     private static final int SELF = 1;
 
@@ -67,7 +66,7 @@ class ReconnectingPeersTest {
         long before = replica.metrics().framesReceived();
         try (TestPeer peer = TestPeer.member(cluster, cluster.port(SELF), identity, session)) {
             peer.send(frame);
-            await().until(() -> replica.metrics().framesReceived() > before);
+            eventually().until(() -> replica.metrics().framesReceived() > before);
         }
     }
 
@@ -76,7 +75,7 @@ class ReconnectingPeersTest {
             peer.sendHello(Hello.VERSION, cluster.clusterId(), session);
             peer.awaitClosed();
         }
-        await().until(() -> rejections(replica, RejectionReason.QUOTA_EXCEEDED) == 1);
+        eventually().until(() -> rejections(replica, RejectionReason.QUOTA_EXCEEDED) == 1);
     }
 
     @Test
@@ -90,11 +89,11 @@ class ReconnectingPeersTest {
         }
         assertRefused(cluster.replica(0), 0);
         gate.countDown();
-        await().until(() -> protocol.messages().size() == 3);
-        await().untilAsserted(() -> {
+        eventually().until(() -> protocol.messages().size() == 3);
+        eventually().untilAsserted(() -> {
             try (TestPeer peer = TestPeer.member(cluster, cluster.port(SELF), cluster.replica(0), 0)) {
                 assertThat(peer).isNotNull();
-                await().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(0)));
+                eventually().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(0)));
             }
         });
     }
@@ -111,8 +110,8 @@ class ReconnectingPeersTest {
         }
         assertRefused(cluster.client(0), 1);
         gate.countDown();
-        await().until(() -> protocol.messages().size() == 2);
-        await().until(() -> replica.status().connectedClients() == 0);
+        eventually().until(() -> protocol.messages().size() == 2);
+        eventually().until(() -> replica.status().connectedClients() == 0);
         leaveBehind(
                 cluster.client(0),
                 1,

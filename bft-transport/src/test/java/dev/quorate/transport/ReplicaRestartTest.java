@@ -1,18 +1,20 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Replica;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -22,13 +24,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas with stores, which end and start anew. */
-@Timeout(120)
 class ReplicaRestartTest {
     @TempDir
     private Path directory;
@@ -39,7 +39,7 @@ class ReplicaRestartTest {
     @BeforeEach
     void configure() throws IOException {
         cluster = LocalCluster.of(
-                4, 2, Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8));
+                4, 2, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8));
     }
 
     @AfterEach
@@ -106,7 +106,7 @@ class ReplicaRestartTest {
         assertThat(add(5)).isEqualTo(5);
         broken.set(true);
         assertThat(add(5)).isEqualTo(10);
-        await().until(() -> !victim.isRunning());
+        eventually().until(() -> !victim.isRunning());
         victim.close();
 
         broken.set(false);

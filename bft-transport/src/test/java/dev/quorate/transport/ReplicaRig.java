@@ -10,6 +10,8 @@ import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.ReplicaRuntime;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.quorate.transport;
 
+import dev.quorate.testing.Ports;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A way to a port of this machine whose connections can die without either end hearing of it. Thread-safe. */
 final class SilentLink implements Closeable {
-    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket server = Ports.listen();
     private final int target;
     private final List<Socket> sockets = new ArrayList<>();
     /** Connections of earlier generations are dead. */

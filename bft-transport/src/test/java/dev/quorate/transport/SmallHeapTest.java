@@ -30,6 +30,10 @@ import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;
@@ -45,14 +49,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** With the default limits, a replica survives floods that are larger than its heap of 512 MiB. */
-@Timeout(300)
+@Tag("long")
 class SmallHeapTest {
     private static final int REQUESTS = 64;
     private static final int PROPOSALS = 200;
@@ -260,9 +264,9 @@ class SmallHeapTest {
     private LocalCluster create(Protocol protocol, int replicas) throws IOException {
         List<String> addresses = new ArrayList<>();
         for (int id = 0; id < replicas; id++) {
-            addresses.add("127.0.0.1:" + TestPorts.next());
+            addresses.add(Ports.address());
         }
-        Limits patient = Limits.defaults().with(Limit.CLIENT_TIMEOUT, 240_000);
+        Limits patient = Patience.limits().with(Limit.CLIENT_TIMEOUT, 240_000);
         Choices choices = new Choices(protocol, patient, false, "ed25519", Map.of("counter", "volatile"));
         return LocalCluster.in(ClusterFolder.create(folder, choices, addresses, CLIENTS));
     }

@@ -5,6 +5,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.KeyCertificate;
 import java.io.ByteArrayOutputStream;

@@ -1,8 +1,8 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
@@ -18,16 +18,17 @@ import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Clients that the replicas do not hear, or do not want. */
-@Timeout(120)
 class UnreachedClientTest {
     private final List<AutoCloseable> open = new ArrayList<>();
 
@@ -54,7 +55,7 @@ class UnreachedClientTest {
 
     @Test
     void anEvictedClientSaysSoAndGoesOnWithANewSession() throws IOException {
-        LocalCluster cluster = started(Limits.defaults().with(Limit.SESSIONS_PER_CLIENT, 1));
+        LocalCluster cluster = started(Patience.limits().with(Limit.SESSIONS_PER_CLIENT, 1));
         try (BftClient evicted = cluster.connect(0)) {
             evicted.invoke(Counter.add(1)).join();
             try (BftClient other = cluster.connect(0)) {
@@ -74,7 +75,7 @@ class UnreachedClientTest {
     @Test
     @DisplayName("N5 All connections of a client die without a word, and its next request gets its answer in time")
     void n5SilentConnectionsAreReplaced() throws IOException {
-        LocalCluster cluster = started(Limits.defaults());
+        LocalCluster cluster = started(Patience.limits());
         List<SilentLink> links = new ArrayList<>();
         List<ReplicaInfo> replicas = new ArrayList<>();
         for (ReplicaInfo replica : cluster.config().replicas()) {
@@ -88,7 +89,7 @@ class UnreachedClientTest {
                 cluster.config(),
                 replicas,
                 cluster.config().clients(),
-                Limits.defaults().with(Limit.CLIENT_TIMEOUT, 600_000).with(Limit.CLIENT_RETRY, 600_000));
+                Patience.limits().with(Limit.CLIENT_TIMEOUT, 600_000).with(Limit.CLIENT_RETRY, 600_000));
         try (BftClient client = BftClient.connect(patient, cluster.client(0))) {
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
             links.forEach(SilentLink::cut);
@@ -99,7 +100,7 @@ class UnreachedClientTest {
     @Test
     @DisplayName("N5 All connections die silently, also those between replicas, and the next request is answered")
     void n5SilentConnectionsBetweenReplicasAreReplacedToo() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 600_000));
+        LocalCluster cluster = LocalCluster.of(4, 1, Patience.limits().with(Limit.CLIENT_TIMEOUT, 600_000));
         ClusterConfig config = cluster.config();
         List<SilentLink> links = new ArrayList<>();
         List<Replica> replicas = new ArrayList<>();
@@ -118,13 +119,12 @@ class UnreachedClientTest {
         }
         try (BftClient client = BftClient.connect(config, cluster.client(0))) {
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
-            await().forever()
+            eventually()
                     .until(() -> replicas.stream()
                             .map(Replica::status)
                             .allMatch(status ->
                                     status.connectedReplicas().size() == 3 && status.connectedClients() == 1));
             links.forEach(SilentLink::cut);
-            // Unlike join(), get() lets the timeout of the test interrupt it.
             assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(2);
         }
     }
@@ -133,35 +133,40 @@ class UnreachedClientTest {
     @Test
     @DisplayName("K2 A client whose key the replicas do not know is told so")
     void k2AClientWhoseKeyIsUnknownIsToldSo() throws Exception {
-        LocalCluster cluster = started(Limits.defaults());
+        LocalCluster cluster = started(Patience.limits());
         Identity added = LocalCluster.newIdentity();
         List<ClientInfo> clients = new ArrayList<>(cluster.config().clients());
         clients.add(new ClientInfo(new ClientId(1), publicKey(added)));
-        assertRefused(changed(cluster.config(), cluster.config().replicas(), clients, impatient()), added)
-                .hasMessageContaining("replica 0, replica 1, replica 2, replica 3: it does not know this key");
+        assertRefused(
+                changed(cluster.config(), cluster.config().replicas(), clients, impatient()),
+                added,
+                "replica 0, replica 1, replica 2, replica 3: it does not know this key");
     }
 
     @Test
     @DisplayName("K1 A client of another cluster is told so")
     void k1AClientOfAnotherClusterIsToldSo() throws Exception {
-        LocalCluster cluster = started(Limits.defaults());
+        LocalCluster cluster = started(Patience.limits());
         ClusterConfig other = cluster.withOtherClusterId().config();
-        assertRefused(changed(other, other.replicas(), other.clients(), impatient()), cluster.client(0))
-                .hasMessageContaining("another clusterId");
+        assertRefused(
+                changed(other, other.replicas(), other.clients(), impatient()), cluster.client(0), "another clusterId");
     }
 
     private static Limits impatient() {
-        return Limits.defaults().with(Limit.CLIENT_TIMEOUT, 6_000);
+        return Patience.limits().with(Limit.CLIENT_TIMEOUT, 500);
     }
 
-    private static org.assertj.core.api.AbstractThrowableAssert<?, ? extends Throwable> assertRefused(
-            ClusterConfig config, Identity identity) {
+    /** A call that times out names the refusals that have arrived by then, so this calls until all have. */
+    private static void assertRefused(ClusterConfig config, Identity identity, String refusal) {
         try (BftClient client = BftClient.connect(config, identity)) {
-            return assertThatThrownBy(() -> client.invoke(Counter.add(1)).join())
-                    .cause()
-                    .isInstanceOf(InvocationException.class)
-                    .hasMessageContaining("not enough replicas answered in time")
-                    .hasCauseInstanceOf(ConfigException.class);
+            eventually()
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> client.invoke(Counter.add(1)).join())
+                            .cause()
+                            .isInstanceOf(InvocationException.class)
+                            .hasMessageContaining("not enough replicas answered in time")
+                            .hasMessageContaining(refusal)
+                            .hasCauseInstanceOf(ConfigException.class));
         }
     }
 

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.quorate.testing.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,11 +30,7 @@ class RealClientsTest {
 
     @Test
     void oneAtATimeHoldsALock(@TempDir Path dir) throws Exception {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
-        ClusterFolder folder = ClusterFolder.create(dir, Choices.of(Protocol.PBFT), List.of("127.0.0.1:" + port), 2);
+        ClusterFolder folder = LocalCluster.create(dir, Protocol.PBFT, 1, 2);
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try (Replica replica = folder.start(0, Toolbox.service());
                 BftClient even = folder.connect(0);

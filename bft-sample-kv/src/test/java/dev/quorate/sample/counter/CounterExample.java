@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Four replicas of {@link Counter} and a client, all in this process: the whole of Quorate on one page. In earnest each
@@ -67,7 +66,7 @@ public final class CounterExample {
                 for (long addend = 1; addend <= 3; addend++) {
                     byte[] operation =
                             ByteBuffer.allocate(Long.BYTES).putLong(addend).array();
-                    byte[] result = client.invoke(operation).get(10, TimeUnit.SECONDS);
+                    byte[] result = client.invoke(operation).get();
                     value = ByteBuffer.wrap(result).getLong();
                 }
             }

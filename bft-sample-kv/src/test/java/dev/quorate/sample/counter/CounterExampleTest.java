@@ -2,12 +2,12 @@ package dev.quorate.sample.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.sample.kv.cli.FreePorts;
+import dev.quorate.testing.Ports;
 import org.junit.jupiter.api.Test;
 
 class CounterExampleTest {
     @Test
     void theExampleOfTheReadmeCounts() throws Exception {
-        assertThat(CounterExample.run(FreePorts.find(4))).isEqualTo(6);
+        assertThat(CounterExample.run(Ports.next(4))).isEqualTo(6);
     }
 }

@@ -1,8 +1,8 @@
 package dev.quorate.sample.guide;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
@@ -22,7 +22,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.sample.kv.cli.FreePorts;
+import dev.quorate.testing.Ports;
 import dev.quorate.trace.BoundedTrace;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -35,11 +35,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What docs/guides/embedding.md shows works. */
-@Timeout(60)
 class EmbeddingGuideTest {
     private static final SignatureScheme SCHEME = SignatureScheme.named(SignatureScheme.DEFAULT);
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -50,7 +48,7 @@ class EmbeddingGuideTest {
     private ClusterConfig cluster() throws Exception {
         // One replica alone tolerates no fault, but it is a cluster.
         ReplicaInfo replica =
-                new ReplicaInfo(new ReplicaId(0), "127.0.0.1", FreePorts.find(1).get(0), SCHEME.publicKey(replicaKey));
+                new ReplicaInfo(new ReplicaId(0), "127.0.0.1", Ports.next(), SCHEME.publicKey(replicaKey));
         return new ClusterConfig(
                 ClusterConfig.newClusterId(RANDOM),
                 Protocol.PBFT,
@@ -104,7 +102,7 @@ class EmbeddingGuideTest {
                 .listener(new Alarms(told::add))
                 .start()
                 .close();
-        await().until(() -> told.contains("the replica has stopped"));
+        eventually().until(() -> told.contains("the replica has stopped"));
     }
 
     @Test

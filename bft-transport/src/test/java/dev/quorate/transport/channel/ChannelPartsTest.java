@@ -12,7 +12,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.transport.LocalCluster;
+import dev.quorate.testing.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.quorate.transport.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.transport.LocalCluster;
+import dev.quorate.testing.LocalCluster;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package dev.quorate.transport.channel;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
@@ -10,7 +10,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.transport.LocalCluster;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.TestPeer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -26,12 +26,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLServerSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a client finds a replica that is configured by name. */
-@Timeout(60)
 class DialerTest {
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final AtomicInteger opened = new AtomicInteger();
@@ -82,7 +80,7 @@ class DialerTest {
                 int expected = round;
                 accepted.add(TestPeer.accept(server));
                 accepted.get(round - 1).greet(cluster.config(), 0);
-                await().until(() -> opened.get() == expected);
+                eventually().until(() -> opened.get() == expected);
                 accepted.get(round - 1).close();
             }
             dialer.close();

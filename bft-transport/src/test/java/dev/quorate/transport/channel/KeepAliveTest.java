@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.transport.LocalCluster;
+import dev.quorate.testing.LocalCluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -7,9 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class ResolverTest {
     @Test
     void aNameForWhichNobodyAnswersHoldsUpNoOther() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.transport.LocalCluster;
+import dev.quorate.testing.LocalCluster;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -16,10 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Connections whose peers have not said yet who they are. */
-@Timeout(60)
 class StrangersTest {
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Rejections rejections = new Rejections("a test");

@@ -17,7 +17,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.Signer;
-import dev.quorate.transport.LocalCluster;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Rejections;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -27,9 +27,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class ClientDriverTest {
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 

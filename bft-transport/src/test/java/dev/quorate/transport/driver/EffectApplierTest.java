@@ -27,7 +27,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.transport.LocalCluster;
+import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.SlowlyWritten;
 import dev.quorate.transport.channel.Connection;
 import dev.quorate.usig.UsigIdentity;

@@ -1,7 +1,7 @@
 package dev.quorate.transport.driver;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.ReplicaListener;
 import dev.quorate.core.SequenceNumber;
@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class ListenerThreadTest {
     private static final int CAPACITY = 10;
 
@@ -83,9 +81,9 @@ class ListenerThreadTest {
         // Of 18 calls 9 wait: one place is kept for saying what is missing.
         assertThat(thread.leftOut()).isEqualTo(9);
         gate.countDown();
-        await().until(() -> heard.contains("stable 10"));
+        eventually().until(() -> heard.contains("stable 10"));
         post(thread, 20);
-        await().until(() -> heard.contains("stable 20"));
+        eventually().until(() -> heard.contains("stable 20"));
         assertThat(heard).endsWith("stable 10", "missed 9", "stable 20");
         thread.end();
         assertThat(thread.join(10_000)).isTrue();
@@ -98,7 +96,7 @@ class ListenerThreadTest {
         busy.await();
         post(thread, 2);
         thread.end();
-        await().until(() -> thread.join(10));
+        eventually().until(() -> thread.join(10));
         assertThat(heard).first().isEqualTo("interrupted");
         assertThat(heard).doesNotContain("stable 2");
     }

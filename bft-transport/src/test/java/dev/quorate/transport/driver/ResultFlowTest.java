@@ -1,7 +1,7 @@
 package dev.quorate.transport.driver;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Result;
@@ -10,10 +10,8 @@ import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A service that is faster than its replica must not fill the memory with results. */
-@Timeout(60)
 class ResultFlowTest {
     private static final Event LARGE = results(ResultFlow.MAX_BYTES);
 
@@ -23,7 +21,7 @@ class ResultFlowTest {
     @Test
     void theServiceWaitsUntilTheReplicaHasHandledLargeResults() throws InterruptedException {
         Thread service = service(LARGE, results(1));
-        await().until(() -> service.getState() == Thread.State.WAITING);
+        eventually().until(() -> service.getState() == Thread.State.WAITING);
         assertThat(handedOver).hasSize(1);
         ((Work.Happened) handedOver.get(0)).applied().run();
         service.join();
@@ -33,7 +31,7 @@ class ResultFlowTest {
     @Test
     void theServiceDoesNotWaitForAReplicaThatHasStopped() throws InterruptedException {
         Thread service = service(LARGE, LARGE, LARGE);
-        await().until(() -> service.getState() == Thread.State.WAITING);
+        eventually().until(() -> service.getState() == Thread.State.WAITING);
         flow.end();
         service.join();
         assertThat(handedOver).hasSize(3);

@@ -1,7 +1,7 @@
 package dev.quorate.transport.driver;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
@@ -22,10 +22,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The service goes on while its state is written. */
-@Timeout(60)
 class ServiceThreadTest {
     private final SlowlyWritten service = new SlowlyWritten();
     private final List<Event> done = new CopyOnWriteArrayList<>();
@@ -51,16 +49,16 @@ class ServiceThreadTest {
         thread.carryOut(execute(1));
         thread.carryOut(snapshot(1));
         thread.carryOut(execute(2));
-        await().until(() -> done.contains(executed(2)));
+        eventually().until(() -> done.contains(executed(2)));
         assertThat(done).containsExactly(executed(1), executed(2));
 
         service.writeOn();
-        await().until(() -> done.size() == 3);
+        eventually().until(() -> done.size() == 3);
         assertThat(done.get(2)).isInstanceOfSatisfying(Event.SnapshotTaken.class, taken -> {
             assertThat(taken.sequenceNumber()).isEqualTo(seq(1));
             assertThat(taken.image().root(seq(1))).isEqualTo(image().root(seq(1)));
         });
-        await().until(() -> service.openViews() == 0);
+        eventually().until(() -> service.openViews() == 0);
         assertThat(failures).isEmpty();
     }
 
@@ -69,11 +67,11 @@ class ServiceThreadTest {
         thread.carryOut(snapshot(1));
         thread.carryOut(snapshot(2));
         thread.carryOut(execute(3));
-        await().until(() -> service.openViews() == 1);
+        eventually().until(() -> service.openViews() == 1);
         service.writeOn();
-        await().until(() -> done.size() == 3);
+        eventually().until(() -> done.size() == 3);
         assertThat(done.stream().filter(Event.SnapshotTaken.class::isInstance)).hasSize(2);
-        await().until(() -> service.openViews() == 0);
+        eventually().until(() -> service.openViews() == 0);
         assertThat(service.mostOpenViews()).isEqualTo(1);
     }
 
@@ -81,10 +79,10 @@ class ServiceThreadTest {
     void aStateIsInstalledOnceTheOldOneIsWritten() {
         thread.carryOut(snapshot(1));
         thread.carryOut(new Effect.InstallState(seq(4), image()));
-        await().until(() -> service.openViews() == 1);
+        eventually().until(() -> service.openViews() == 1);
         assertThat(service.restored()).isZero();
         service.writeOn();
-        await().until(() -> done.size() == 2);
+        eventually().until(() -> done.size() == 2);
         assertThat(done.get(0)).isInstanceOf(Event.SnapshotTaken.class);
         assertThat(done.get(1)).isEqualTo(new Event.StateInstalled(seq(4)));
         assertThat(service.restored()).isEqualTo(1);
@@ -103,7 +101,7 @@ class ServiceThreadTest {
         service.writeOn();
         keeping.carryOut(snapshot(1));
         keeping.carryOut(new Effect.InstallState(seq(4), image()));
-        await().until(() -> order.size() == 4);
+        eventually().until(() -> order.size() == 4);
         assertThat(order).containsExactly("keep 1", "SnapshotTaken", "keep 4", "StateInstalled");
         keeping.stop();
         assertThat(failures).isEmpty();
@@ -122,7 +120,7 @@ class ServiceThreadTest {
         failing.start();
         service.writeOn();
         failing.carryOut(snapshot(1));
-        await().until(() -> failures.size() == 1);
+        eventually().until(() -> failures.size() == 1);
         assertThat(failures.get(0)).hasMessage("a test says so");
         assertThat(done).isEmpty();
         failing.stop();
@@ -138,9 +136,9 @@ class ServiceThreadTest {
         service.failWriting();
         service.writeOn();
         thread.carryOut(snapshot(1));
-        await().until(() -> failures.size() == 1);
+        eventually().until(() -> failures.size() == 1);
         assertThat(failures.get(0)).hasMessage("a test says so");
-        await().until(() -> service.openViews() == 0);
+        eventually().until(() -> service.openViews() == 0);
     }
 
     @Test
@@ -148,7 +146,7 @@ class ServiceThreadTest {
         thread.carryOut(snapshot(1));
         thread.carryOut(snapshot(2));
         thread.carryOut(new Effect.InstallState(seq(4), image()));
-        await().until(() -> service.openViews() == 1);
+        eventually().until(() -> service.openViews() == 1);
         thread.stop();
         assertThat(thread.join(30_000)).isTrue();
         assertThat(service.openViews()).isZero();

@@ -1,15 +1,13 @@
 package dev.quorate.transport.driver;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class StoreUseTest {
     private final StoreUse use = new StoreUse();
     private final CountDownLatch inside = new CountDownLatch(1);
@@ -76,7 +74,7 @@ class StoreUseTest {
         });
         goOn.countDown();
         user.join();
-        await().until(ended::isDone);
+        eventually().until(ended::isDone);
         assertThat(ended.get()).isTrue();
     }
 }

@@ -1,12 +1,10 @@
 package dev.quorate.transport.driver;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class WaiterTest {
     private final Waiter waiter = new Waiter();
 
@@ -18,7 +16,7 @@ class WaiterTest {
             waiter.await(Long.MAX_VALUE, () -> false);
         });
         thread.start();
-        await().until(() -> thread.getState() != Thread.State.NEW && thread.getState() != Thread.State.RUNNABLE);
+        eventually().until(() -> thread.getState() != Thread.State.NEW && thread.getState() != Thread.State.RUNNABLE);
         assertThat(thread.getState()).isEqualTo(Thread.State.TIMED_WAITING);
         waiter.signal();
         thread.join();

@@ -1,16 +1,12 @@
 package dev.quorate.usig.isolated;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A process of these tests: the USIG's, or a client's. It ends with the process that started it. */
 final class UsigProcess {
-    private static final long PATIENCE_SECONDS = 60;
 
     private final Process process;
     private final String firstLine;
@@ -72,7 +68,7 @@ final class UsigProcess {
     }
 
     private int end() throws InterruptedException {
-        assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        process.waitFor();
         return process.exitValue();
     }
 }

@@ -1,10 +1,11 @@
 package dev.quorate.sample.kv.cli;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Types what docs/guides/changing.md says, one command after the other, while a client writes. */
 class ChangingGuideTest {
     private static final Pattern BLOCK = Pattern.compile("(?s)\n```\n(.*?)\n```\n");
-    private static final int WAIT_SECONDS = 60;
 
     @TempDir
     private Path otherAdministrator;
@@ -62,8 +61,7 @@ class ChangingGuideTest {
             writers.stopAndCheck();
         }
         for (int removed : List.of(0, 1)) {
-            await().atMost(WAIT_SECONDS, TimeUnit.SECONDS)
-                    .until(() -> !cluster.replica(new ReplicaId(removed)).isAlive());
+            eventually().until(() -> !cluster.replica(new ReplicaId(removed)).isAlive());
             assertThat(Files.readString(folder.resolve("replica-" + removed + ".log")))
                     .contains("is no member of the cluster any more; its files");
             assertThat(cluster.replica(new ReplicaId(removed)).exitCode()).isZero();
@@ -110,7 +108,7 @@ class ChangingGuideTest {
     }
 
     private String freeAddress(String inTheGuide) {
-        return "127.0.0.1:" + FreePorts.find(1).get(0);
+        return Ports.address();
     }
 
     /** Of the three administrators' keys. */

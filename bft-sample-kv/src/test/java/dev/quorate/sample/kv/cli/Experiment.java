@@ -8,6 +8,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.StatusProbe;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class Experiment {
 
     /** An address on this machine that nobody uses. */
     static String freeAddress() {
-        return ClusterFolder.HOST + ":" + FreePorts.find(1).get(0);
+        return Ports.address();
     }
 
     /** Leaves the replicas' logs where they are if {@code -Dkv.test.keep=true} asks for that. */

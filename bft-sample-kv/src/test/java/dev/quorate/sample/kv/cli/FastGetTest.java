@@ -9,9 +9,10 @@ import dev.quorate.core.Replica;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Gets that are not ordered. */
 class FastGetTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     private Path folder;
@@ -40,8 +40,8 @@ class FastGetTest {
     @Test
     void aGetSeesWhatHasCompleted() throws Exception {
         ClusterFolder cluster =
-                ClusterFolder.create(folder, Choices.of(Protocol.PBFT).withFastReads(true), FreePorts.find(4), 2);
-        ClusterConfig config = ClientOptions.withTimeout(cluster.config(), PATIENCE);
+                ClusterFolder.create(folder, Choices.of(Protocol.PBFT).withFastReads(true), Ports.next(4), 2);
+        ClusterConfig config = ClientOptions.withTimeout(cluster.config(), Patience.LIMIT);
         List<Replica> replicas = new ArrayList<>();
         try {
             for (int id = 0; id < 4; id++) {
@@ -57,11 +57,12 @@ class FastGetTest {
                 for (int i = 0; i < 50; i++) {
                     // Values come back, and keys go and come.
                     Bytes value = text("value " + i % 2);
-                    KvClient.await(writer.put(key, value), PATIENCE);
-                    assertThat(KvClient.await(reader.get(key), PATIENCE)).contains(value);
+                    KvClient.await(writer.put(key, value), Patience.LIMIT);
+                    assertThat(KvClient.await(reader.get(key), Patience.LIMIT)).contains(value);
                     if (i % 5 == 0) {
-                        KvClient.await(writer.delete(key), PATIENCE);
-                        assertThat(KvClient.await(reader.get(key), PATIENCE)).isEqualTo(Optional.empty());
+                        KvClient.await(writer.delete(key), Patience.LIMIT);
+                        assertThat(KvClient.await(reader.get(key), Patience.LIMIT))
+                                .isEqualTo(Optional.empty());
                     }
                 }
             }

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Replicas whose files may not grow any more, while clients write. What the operating system refuses is the same as with a
  * full disk, at whatever instant; but the disk is not the tests' to fill.
  */
-@Timeout(300)
 class FullDiskTest {
     private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
     private static final int CLIENTS = 2;

@@ -8,12 +8,10 @@ import dev.quorate.operator.cli.ProtocolName;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real processes: a replica that has lost all that it knew comes back by itself. */
-@Timeout(300)
 class LostStoreTest {
     private static final ReplicaId VICTIM = new ReplicaId(1);
     private static final ReplicaId OTHER = new ReplicaId(2);

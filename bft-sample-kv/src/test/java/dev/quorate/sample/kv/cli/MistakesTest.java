@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -163,7 +163,7 @@ class MistakesTest {
 
     @Test
     void aBusyPortIsAMistake() throws Exception {
-        try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket busy = Ports.listen()) {
             Path other = temporary.resolve("other");
             ClusterFolder.create(other, dev.quorate.core.Protocol.PBFT, List.of(busy.getLocalPort()), 1);
             Cli.Ended ended = Cli.runProcess("replica", other.toString(), "0");

@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +17,7 @@ class NoClusterTest {
 
     @BeforeEach
     void makeACluster() throws IOException {
-        ClusterFolder.create(folder, Protocol.PBFT, FreePorts.find(4), 2);
+        ClusterFolder.create(folder, Protocol.PBFT, Ports.next(4), 2);
     }
 
     @Test

@@ -1,19 +1,19 @@
 package dev.quorate.sample.kv.cli;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.testing.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,14 +21,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** How processes begin and end. */
 class ProcessTest {
-    private static final long PATIENCE_SECONDS = 60;
 
     @TempDir
     private Path folder;
 
     @Test
     void aReplicaThatIsAskedToStopEndsWithExitCode0() throws Exception {
-        ClusterFolder.create(folder, Protocol.PBFT, FreePorts.find(4), 1);
+        ClusterFolder.create(folder, Protocol.PBFT, Ports.next(4), 1);
         Process replica = Cli.start("replica", folder.toString(), "0");
         readUntil(replica.inputReader(), line -> line.startsWith("replica 0 listens on 127.0.0.1:"));
         replica.destroy();
@@ -37,7 +36,7 @@ class ProcessTest {
 
     @Test
     void aReplicaEndsWithItsParent() throws Exception {
-        ClusterFolder.create(folder, Protocol.PBFT, FreePorts.find(4), 1);
+        ClusterFolder.create(folder, Protocol.PBFT, Ports.next(4), 1);
         Process replica = Cli.start("replica", folder.toString(), "0", "--until-end-of-input");
         readUntil(replica.inputReader(), line -> line.startsWith("replica 0 listens on "));
         replica.getOutputStream().close();
@@ -79,9 +78,7 @@ class ProcessTest {
         String out = readUntil(demo.inputReader(), line -> line.contains("All are connected"));
         demo.destroyForcibly();
         assertThat(exitCode(demo)).isNotZero();
-        Awaitility.await()
-                .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
-                .until(() -> pids(out).stream().noneMatch(ProcessTest::isAlive));
+        eventually().until(() -> pids(out).stream().noneMatch(ProcessTest::isAlive));
         LocalCluster.delete(temporaryFolder(out));
     }
 
@@ -122,7 +119,7 @@ class ProcessTest {
     }
 
     private static int exitCode(Process process) throws InterruptedException {
-        assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        process.waitFor();
         return process.exitValue();
     }
 }

@@ -7,10 +7,8 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.storage.Durability;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Real processes: a cluster goes on with another protocol, and its members change in that, too. */
-@Timeout(300)
 class ProtocolCommandTest {
     private LocalCluster cluster;
 

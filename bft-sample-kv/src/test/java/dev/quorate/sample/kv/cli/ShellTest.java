@@ -10,6 +10,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.testing.Ports;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -34,7 +35,7 @@ class ShellTest {
 
     @BeforeEach
     void startReplica() throws Exception {
-        ClusterFolder cluster = ClusterFolder.create(folder, Protocol.PBFT, FreePorts.find(1), 2);
+        ClusterFolder cluster = ClusterFolder.create(folder, Protocol.PBFT, Ports.next(1), 2);
         config = cluster.config();
         replica = Replica.builder()
                 .cluster(config)

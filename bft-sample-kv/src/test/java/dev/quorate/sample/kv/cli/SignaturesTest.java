@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Replica;
 import dev.quorate.crypto.corretto.Ed25519Corretto;
 import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.testing.Ports;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,7 @@ class SignaturesTest {
     @Test
     void aClusterSignsByNativeCode() throws Exception {
         assumeTrue(Ed25519Corretto.obstacle().isEmpty(), "the native library does not run here");
-        String port = String.valueOf(FreePorts.find(1).get(0));
+        String port = String.valueOf(Ports.next());
         String cluster = folder.resolve("cluster").toString();
         Cli.Ended init =
                 Cli.run("init", cluster, "--replicas", "1", "--base-port", port, "--signatures", Ed25519Corretto.NAME);

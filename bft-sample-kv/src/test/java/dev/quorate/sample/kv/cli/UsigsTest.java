@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv.cli;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
@@ -8,20 +9,19 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters with trusted counters of several kinds, and what is wrong with one that does not fit. */
 class UsigsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     private Path temporary;
@@ -126,7 +125,7 @@ class UsigsTest {
                 usigs.add(serve(folder.usigDirectory(id)));
             }
             cluster.start();
-            ClusterConfig config = ClientOptions.withTimeout(cluster.config(), PATIENCE);
+            ClusterConfig config = ClientOptions.withTimeout(cluster.config(), Patience.LIMIT);
             try (KvClient kv = KvClient.connect(config, folder.clientIdentity(config, 0))) {
                 cluster.awaitReady(kv.bft());
                 write(kv, 0, 20);
@@ -145,7 +144,7 @@ class UsigsTest {
                 ReplicaId primary = new ReplicaId(0);
                 cluster.replica(primary).kill();
                 write(kv, 60, 80);
-                assertThat(KvClient.await(kv.size(), PATIENCE)).isEqualTo(80);
+                assertThat(KvClient.await(kv.size(), Patience.LIMIT)).isEqualTo(80);
             }
         } finally {
             usigs.forEach(Process::destroyForcibly);
@@ -154,7 +153,7 @@ class UsigsTest {
 
     private static void write(KvClient kv, int from, int to) throws InterruptedException {
         for (int i = from; i < to; i++) {
-            KvClient.await(kv.put(text("key " + i), text("value " + i)), PATIENCE);
+            KvClient.await(kv.put(text("key " + i), text("value " + i)), Patience.LIMIT);
         }
     }
 
@@ -173,9 +172,7 @@ class UsigsTest {
                         .resolveSibling(directory.getFileName() + ".log")
                         .toFile())
                 .start();
-        Awaitility.await()
-                .atMost(PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                .until(() -> Files.exists(directory.resolve("usig.sock")) || !process.isAlive());
+        eventually().until(() -> Files.exists(directory.resolve("usig.sock")) || !process.isAlive());
         assertThat(process.isAlive()).isTrue();
         return process;
     }
@@ -185,7 +182,7 @@ class UsigsTest {
         ClusterFolder.create(
                 folder,
                 UsigChoice.choices(Protocol.MINBFT, Optional.of(new UsigChoice(UsigChoice.DEFAULT, settings))),
-                FreePorts.find(3),
+                Ports.next(3),
                 1);
         return folder;
     }

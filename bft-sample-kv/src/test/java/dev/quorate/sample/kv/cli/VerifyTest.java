@@ -8,6 +8,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.VerifyCommand;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ class VerifyTest {
 
     @Test
     void aLostStoreIsNotTakenForANewReplica() throws Exception {
-        ClusterFolder folder = ClusterFolder.create(temporary.resolve("cluster"), Protocol.PBFT, FreePorts.find(4), 1);
+        ClusterFolder folder = ClusterFolder.create(temporary.resolve("cluster"), Protocol.PBFT, Ports.next(4), 1);
         String forgotten = "does not remember what it sent before";
         assertThat(Cli.startAndStop(folder.path())).doesNotContain(forgotten);
         assertThat(Cli.startAndStop(folder.path()))
@@ -73,8 +74,8 @@ class VerifyTest {
 
     @Test
     void theStoreOfAnotherClusterIsRefusedInOneLine() throws Exception {
-        ClusterFolder folder = ClusterFolder.create(temporary.resolve("cluster"), Protocol.PBFT, FreePorts.find(4), 1);
-        ClusterFolder other = ClusterFolder.create(temporary.resolve("other"), Protocol.PBFT, FreePorts.find(4), 1);
+        ClusterFolder folder = ClusterFolder.create(temporary.resolve("cluster"), Protocol.PBFT, Ports.next(4), 1);
+        ClusterFolder other = ClusterFolder.create(temporary.resolve("other"), Protocol.PBFT, Ports.next(4), 1);
         Cli.startAndStop(other.path());
         Files.move(other.storeDirectory(0), folder.storeDirectory(0));
         Cli.Ended ended = Cli.runProcess("replica", folder.path().toString(), "0");

@@ -1,7 +1,7 @@
 package dev.quorate.sample.kv.cli;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Protocol;
@@ -12,8 +12,9 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the button "isolate" of {@code kv play} does. */
 class WiringTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final ReplicaId ISOLATED = new ReplicaId(2);
 
     @TempDir
@@ -30,8 +30,8 @@ class WiringTest {
 
     @Test
     void anIsolatedReplicaHearsClientsOnlyAndCatchesUpLater() throws Exception {
-        ClusterFolder folder = ClusterFolder.create(path, Protocol.PBFT, FreePorts.find(4), 1);
-        ClusterConfig config = ClientOptions.withTimeout(folder.config(), PATIENCE);
+        ClusterFolder folder = ClusterFolder.create(path, Protocol.PBFT, Ports.next(4), 1);
+        ClusterConfig config = ClientOptions.withTimeout(folder.config(), Patience.LIMIT);
         List<Replica> replicas = new ArrayList<>();
         try (Wiring wiring = new Wiring(folder);
                 KvClient kv = KvClient.connect(config, folder.clientIdentity(config, 0))) {
@@ -47,8 +47,8 @@ class WiringTest {
 
             wiring.isolate(ISOLATED, true);
             awaitIsolated(kv, status -> status.connectedReplicas().isEmpty());
-            KvClient.await(kv.put(Bytes.fromHex("01"), Bytes.fromHex("02")), PATIENCE);
-            assertThat(StatusProbe.ask(kv.bft(), PATIENCE)
+            KvClient.await(kv.put(Bytes.fromHex("01"), Bytes.fromHex("02")), Patience.LIMIT);
+            assertThat(StatusProbe.ask(kv.bft(), Patience.LIMIT)
                             .get(ISOLATED)
                             .executed()
                             .value())
@@ -62,7 +62,8 @@ class WiringTest {
     }
 
     private static void awaitIsolated(KvClient kv, Predicate<ReplicaStatus> condition) {
-        await().atMost(PATIENCE)
-                .until(() -> condition.test(StatusProbe.ask(kv.bft(), PATIENCE).get(ISOLATED)));
+        eventually()
+                .until(() ->
+                        condition.test(StatusProbe.ask(kv.bft(), Patience.LIMIT).get(ISOLATED)));
     }
 }

@@ -13,6 +13,7 @@ import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvResult.Done;
 import dev.quorate.sample.kv.OperationFormat;
 import dev.quorate.sample.kv.ResultFormat;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ class WorkloadTest {
 
     @Test
     void aStoreThatForgetsIsFoundOut() throws Exception {
-        ClusterFolder cluster = ClusterFolder.create(folder, Protocol.PBFT, FreePorts.find(4), 2);
+        ClusterFolder cluster = ClusterFolder.create(folder, Protocol.PBFT, Ports.next(4), 2);
         List<Replica> replicas = new ArrayList<>();
         try {
             for (int id = 0; id < 4; id++) {

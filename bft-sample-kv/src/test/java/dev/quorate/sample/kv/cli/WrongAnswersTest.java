@@ -1,7 +1,7 @@
 package dev.quorate.sample.kv.cli;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
@@ -10,16 +10,14 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 class WrongAnswersTest {
     /** So that the faulty replica's answer is there before the client has enough others. */
     private static final int HONEST_MILLIS = 500;
@@ -59,14 +57,14 @@ class WrongAnswersTest {
     @Test
     void aReplicaThatLiesOnlyToClientsIsNamed() throws Exception {
         Path path = temporary.resolve("cluster");
-        ClusterFolder.create(path, Protocol.PBFT, FreePorts.find(4), 1);
+        ClusterFolder.create(path, Protocol.PBFT, Ports.next(4), 1);
         List<Replica> replicas = new ArrayList<>();
         try {
             for (int id = 0; id < 4; id++) {
                 replicas.add(new dev.quorate.core.ClusterFolder(path)
                         .start(id, new Store(new KeyValueStore(), id == FAULTY)));
             }
-            await().atMost(Duration.ofSeconds(30))
+            eventually()
                     .until(() ->
                             replicas.get(FAULTY).status().connectedReplicas().size() == 3);
             Cli.Ended put = Cli.run("put", path.toString(), "key", "value");

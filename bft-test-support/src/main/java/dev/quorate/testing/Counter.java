@@ -1,4 +1,4 @@
-package dev.quorate.transport;
+package dev.quorate.testing;
 
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
@@ -9,14 +9,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Adds up. An operation is the number to add, and its result the sum; 0 only reads. */
-final class Counter implements ReplicatedService {
+public final class Counter implements ReplicatedService {
     private long value;
 
-    static byte[] add(long number) {
+    public static byte[] add(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    static long sum(byte[] result) {
+    public static long sum(byte[] result) {
         return ByteBuffer.wrap(result).getLong();
     }
 

@@ -1,4 +1,4 @@
-package dev.quorate.transport;
+package dev.quorate.testing;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
@@ -19,6 +19,7 @@ import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.usig.Usig;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class LocalCluster {
     }
 
     public static LocalCluster of(int replicas, int clients) throws IOException {
-        return of(replicas, clients, Limits.defaults());
+        return of(replicas, clients, Patience.limits());
     }
 
     /** A new cluster with ports that are free now. */
@@ -50,7 +51,7 @@ public final class LocalCluster {
 
     /** A new cluster with fast reads. */
     public static LocalCluster withFastReads(int replicas, int clients) throws IOException {
-        return of(replicas, clients, Limits.defaults(), true);
+        return of(replicas, clients, Patience.limits(), true);
     }
 
     private static LocalCluster of(int replicas, int clients, Limits limits, boolean fastReads) throws IOException {
@@ -59,7 +60,7 @@ public final class LocalCluster {
         List<ReplicaInfo> replicaInfos = new ArrayList<>();
         for (int id = 0; id < replicas; id++) {
             replicaInfos.add(
-                    new ReplicaInfo(new ReplicaId(id), "127.0.0.1", TestPorts.next(), publicKey(replicaKeys.get(id))));
+                    new ReplicaInfo(new ReplicaId(id), "127.0.0.1", Ports.next(), publicKey(replicaKeys.get(id))));
         }
         List<ClientInfo> clientInfos = new ArrayList<>();
         for (int id = 0; id < clients; id++) {
@@ -74,6 +75,12 @@ public final class LocalCluster {
                 limits,
                 fastReads);
         return new LocalCluster(config, replicaKeys, clientKeys);
+    }
+
+    /** Creates the folder of a new cluster, whose clients are patient. */
+    public static ClusterFolder create(Path path, Protocol protocol, int replicas, int clients) throws IOException {
+        ClusterFolder.Choices choices = ClusterFolder.Choices.of(protocol).withLimits(Patience.limits());
+        return ClusterFolder.create(path, choices, Ports.addresses(replicas), clients);
     }
 
     /** The cluster that was made in a folder. */

@@ -1,0 +1,83 @@
+package dev.quorate.testing;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Loopback ports that stay free until a test binds them, even if several builds run on one machine. Thread-safe.
+ *
+ * <p>A JVM reserves a block of ports by listening on the block's first port until it exits. It hands out each of the
+ * block's other ports once.
+ */
+public final class Ports {
+    /** Below the ports that {@code kv} picks, and below those that systems give to outgoing connections. */
+    private static final int FIRST = 10_000;
+
+    private static final int END = 20_000;
+    private static final int BLOCK = 50;
+
+    /** Referenced, because the garbage collector closes unreachable sockets. */
+    private static final List<ServerSocket> RESERVATIONS = new ArrayList<>();
+
+    private static int next = FIRST;
+
+    private Ports() {}
+
+    /** A port that nobody listens on, and that no other test gets. */
+    public static synchronized int next() {
+        while (next < END) {
+            int port = next++;
+            if (port % BLOCK == 0) {
+                reserveOrSkip(port);
+            } else if (isFree(port)) {
+                return port;
+            }
+        }
+        throw new IllegalStateException(
+                "all ports from " + FIRST + " to " + END + " are taken; run fewer builds at once");
+    }
+
+    /** That many different ports. */
+    public static List<Integer> next(int count) {
+        return Stream.generate(Ports::next).limit(count).toList();
+    }
+
+    /** The next port as {@code 127.0.0.1:PORT}. */
+    public static String address() {
+        return "127.0.0.1:" + next();
+    }
+
+    /** That many different addresses. */
+    public static List<String> addresses(int count) {
+        return Stream.generate(Ports::address).limit(count).toList();
+    }
+
+    /** A loopback socket that already listens. The caller closes it. */
+    public static ServerSocket listen() throws IOException {
+        return bind(next());
+    }
+
+    private static void reserveOrSkip(int block) {
+        try {
+            RESERVATIONS.add(bind(block));
+        } catch (IOException e) {
+            next = block + BLOCK;
+        }
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = bind(port)) {
+            return socket.isBound();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static ServerSocket bind(int port) throws IOException {
+        return new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * Ports, clusters and time limits for all of Quorate's tests that use sockets, threads or processes.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.testing;
