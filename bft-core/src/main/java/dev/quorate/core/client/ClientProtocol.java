@@ -140,6 +140,7 @@ public final class ClientProtocol {
             request.startOver(sealer.seal(request.request.message()));
             effects.add(new ClientEffect.SendToAll(request.request));
         }
+        startWaiting(); // The new configuration may allow more outstanding requests.
         unanswered.forEach(read -> order(read, effects));
     }
 
@@ -203,15 +204,21 @@ public final class ClientProtocol {
 
     /** Has an invocation ordered, now or when its turn comes; false if that would be too many. */
     private boolean admit(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
-        if (mayStart()) {
-            start(invocation, invoke);
-        } else if (waiting.size() < mayWait()) {
-            waiting.put(invocation, invoke);
-        } else {
+        if (waiting.size() >= mayWait()) {
             effects.add(new ClientEffect.Fail(invoke.ticket(), InvocationException.Reason.OVERLOADED));
             return false;
         }
+        waiting.put(invocation, invoke);
+        startWaiting();
         return true;
+    }
+
+    /** Every invocation goes through the queue, so none overtakes another. Called whenever room may have become free. */
+    private void startWaiting() {
+        while (!waiting.isEmpty() && mayStart()) {
+            Map.Entry<Long, ClientEvent.Invoke> next = waiting.pollFirstEntry();
+            start(next.getKey(), next.getValue());
+        }
     }
 
     /** Until the session is open, the queue also holds the invocations that would otherwise be under way. */
@@ -451,9 +458,6 @@ public final class ClientProtocol {
             session += RequestId.SESSION_STEP;
             ask(effects);
         }
-        while (!waiting.isEmpty() && mayStart()) {
-            Map.Entry<Long, ClientEvent.Invoke> next = waiting.pollFirstEntry();
-            start(next.getKey(), next.getValue());
-        }
+        startWaiting();
     }
 }
