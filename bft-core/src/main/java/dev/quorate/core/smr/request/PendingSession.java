@@ -35,16 +35,20 @@ final class PendingSession {
         arrivedMillis.tailMap(number, false).replaceAll((later, before) -> Math.max(before, nowMillis));
     }
 
-    /** For how many ticks the session's next request has waited; 0 if it has not arrived. */
-    long waited(long now) {
-        return requests.containsKey(next) ? now - since : 0;
+    /** Whether the session's next request is missing, so that none of its requests can be ordered. */
+    boolean isBlocked() {
+        return !requests.containsKey(next);
     }
 
-    /** Whether it is time to forward the first request. Repeats of the same request back off. */
+    /** For how many ticks the session's next request has waited; 0 if it has not arrived. */
+    long waited(long now) {
+        return isBlocked() ? 0 : now - since;
+    }
+
+    /** Whether it is time to forward the next request. Repeats of the same request back off. */
     boolean takesTurn(long now, long longest) {
-        long first = requests.firstKey();
-        if (first != passedOn) {
-            passedOn = first;
+        if (next != passedOn) {
+            passedOn = next;
             passOnGap = 1;
         } else if (now < passOnAt) {
             return false;

@@ -22,7 +22,8 @@ import java.util.TreeMap;
  * <p>Bounds: {@code S_c} sessions for each client, {@code W_c} requests for each session beyond what it has executed,
  * and the bytes of {@link Limits#pendingBytesPerClient()} and {@link Limits#pendingBytes()}. A session's next request
  * always fits into its client's share: requests that cannot be ordered yet are dropped for it. When all clients
- * together have too much, the client with the most loses requests.
+ * together have too much, <i>blocked</i> sessions, whose next request is missing, go first. After them, the client with
+ * the most loses requests. A request of a blocked session displaces nothing of other clients.
  */
 public final class RequestPool {
     /** What became of a request. */
@@ -106,7 +107,8 @@ public final class RequestPool {
         if (waiting == null && sessionsOf(id.client()) >= sessionsPerClient && !makeRoom(key, isNext)) {
             return Offer.REFUSED;
         }
-        if (!makeRoom(id.client(), size(request), isNext)) {
+        boolean isBlocked = !isNext && (waiting == null || waiting.isBlocked());
+        if (!makeRoom(id.client(), size(request), isNext, isBlocked)) {
             return Offer.REFUSED;
         }
         add(key, request, scheduled, nowMillis);
@@ -149,9 +151,13 @@ public final class RequestPool {
      */
     private boolean makeRoom(Key wanting, boolean isNext) {
         Key end = isNext ? new Key(wanting.client, Long.MAX_VALUE) : wanting;
-        for (Map.Entry<Key, PendingSession> session :
-                sessions.subMap(new Key(wanting.client, 0), true, end, true).entrySet()) {
-            if (!session.getValue().requests.containsKey(session.getValue().next)) {
+        return dropBlocked(sessions.subMap(new Key(wanting.client, 0), true, end, true));
+    }
+
+    /** Drops the first of these sessions that is blocked. Returns whether there was one. */
+    private boolean dropBlocked(Map<Key, PendingSession> among) {
+        for (Map.Entry<Key, PendingSession> session : among.entrySet()) {
+            if (session.getValue().isBlocked()) {
                 remove(session.getKey());
                 return true;
             }
@@ -160,20 +166,26 @@ public final class RequestPool {
     }
 
     /** Makes room for a request of {@code needed} bytes. Returns whether it succeeded. */
-    private boolean makeRoom(ClientId wanting, long needed, boolean isNext) {
-        while (true) {
-            boolean fitsIntoShare = bytesOf(wanting) + needed <= bytesPerClient;
-            if (fitsIntoShare && bytes + needed <= maxBytes) {
-                return true;
-            }
-            ClientId giving = fitsIntoShare ? largest(wanting, needed) : wanting;
-            boolean gives = giving.equals(wanting)
-                    ? isNext && dropLast(giving, false)
-                    : dropLast(giving, false) || dropLast(giving, true);
-            if (!gives) {
+    private boolean makeRoom(ClientId wanting, long needed, boolean isNext, boolean isBlocked) {
+        while (bytesOf(wanting) + needed > bytesPerClient) {
+            if (!isNext || !dropLast(wanting, false)) {
                 return false;
             }
         }
+        while (bytes + needed > maxBytes) {
+            if (isBlocked || !(dropBlocked(sessions) || dropOfLargest(wanting, needed, isNext))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Drops a request of the client that would have most waiting. Returns whether it had one to drop. */
+    private boolean dropOfLargest(ClientId wanting, long needed, boolean isNext) {
+        ClientId giving = largest(wanting, needed);
+        return giving.equals(wanting)
+                ? isNext && dropLast(giving, false)
+                : dropLast(giving, false) || dropLast(giving, true);
     }
 
     private long bytesOf(ClientId client) {
@@ -361,8 +373,8 @@ public final class RequestPool {
     }
 
     /**
-     * The requests to forward to the primary again: the first request of each session, since it has to execute before
-     * any other of the session can. The same request is due again after one tick, two, four and so on, and at once in a
+     * The requests to forward to the primary again: the next request of each session. The others cannot be ordered
+     * before it, and it may never come. The same request is due again after one tick, two, four and so on, and at once in a
      * new view.
      *
      * @param max how many at most
@@ -371,7 +383,7 @@ public final class RequestPool {
      */
     public List<Verified<Request>> toPassOn(int max, long longestTicks, long waited) {
         return sessions.values().stream()
-                .filter(waiting -> waiting.waited(tick) >= waited)
+                .filter(waiting -> !waiting.isBlocked() && waiting.waited(tick) >= waited)
                 .filter(waiting -> waiting.takesTurn(tick, longestTicks))
                 .limit(max)
                 .map(waiting -> waiting.requests.firstEntry().getValue())

@@ -201,7 +201,7 @@ class RequestPoolTest {
         List<Verified<Request>> before = large.toPassOn(100, 1, 0);
         assertThat(before).hasSize(63);
         for (long session = 1; session <= 2; session++) {
-            assertThat(fifth(large, session)).isEqualTo(ADDED);
+            assertThat(fifth(large, session, 1)).isEqualTo(ADDED);
         }
         assertThat(large.size()).isEqualTo(64);
         assertThat(large.bytes()).isLessThanOrEqualTo(Limits.defaults().pendingBytes());
@@ -209,11 +209,29 @@ class RequestPoolTest {
         assertThat(large.offer(request(0, 1, 2, MIB), 0, 0)).isEqualTo(REFUSED);
     }
 
-    private RequestPool.Offer fifth(RequestPool large, long session) {
+    @Test
+    @DisplayName("X4 in a full pool, a request that cannot be ordered displaces nothing, and yields to one that can")
+    void x4BlockedSessionsYield() {
+        RequestPool large = new RequestPool(Limits.defaults());
+        for (long session = 1; session <= 16; session++) {
+            for (int client = 0; client < 4; client++) {
+                boolean isBlocked = client == 3 && session == 1;
+                assertThat(large.offer(request(client, session, isBlocked ? 2 : 1, MIB), 0, 0))
+                        .isEqualTo(ADDED);
+            }
+        }
+        assertThat(large.toPassOn(100, 1, 0)).as("all but the blocked one").hasSize(63);
+
+        assertThat(fifth(large, 1, 2)).isEqualTo(REFUSED);
+        assertThat(fifth(large, 1, 1)).isEqualTo(ADDED);
+        assertThat(large.nextBatch(100, Integer.MAX_VALUE)).hasSize(64);
+    }
+
+    private RequestPool.Offer fifth(RequestPool large, long session, long number) {
         return large.offer(
                 TestCluster.of(Protocol.PBFT, 4, 5, Limits.defaults())
                         .clientSealer(4)
-                        .seal(new Request(id(4, session, 1), Bytes.wrap(new byte[MIB]))),
+                        .seal(new Request(id(4, session, number), Bytes.wrap(new byte[MIB]))),
                 0,
                 0);
     }
