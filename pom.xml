@@ -40,6 +40,7 @@
     <module>bft-simulator</module>
     <module>bft-objects</module>
     <module>bft-store-testkit</module>
+    <module>bft-project-tests</module>
     <module>bft-benchmark</module>
     <module>starter</module>
   </modules>

@@ -1,2 +1,6 @@
-/** Plain Java objects as replicated services: {@link dev.quorate.objects.ObjectService} and its clients. */
+/**
+ * Plain Java objects as replicated services: {@link dev.quorate.objects.ObjectService} and its clients.
+ *
+ * <p>API level: stable.
+ */
 package dev.quorate.objects;

@@ -1,2 +1,6 @@
-/** The deterministic simulator: a whole cluster in one thread on virtual time, from one seed. */
+/**
+ * The deterministic simulator: a whole cluster in one thread on virtual time, from one seed.
+ *
+ * <p>API level: stable.
+ */
 package dev.quorate.simulator;

@@ -5,5 +5,7 @@
  * <p>This package is the abstraction, which implementations plug into through {@link java.util.ServiceLoader}; the
  * subpackage {@code software} has two without hardware. The module {@code bft-usig-testkit} has the tests that every
  * implementation has to pass.
+ *
+ * <p>API level: stable.
  */
 package dev.quorate.usig;

@@ -1,2 +1,6 @@
-/** The client's side of the protocol: a pure state machine, like a replica's. */
+/**
+ * The client's side of the protocol: a pure state machine, like a replica's.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.core.client;

@@ -1,2 +1,6 @@
-/** How many replicas it takes: quorum sizes, and the counting of votes. */
+/**
+ * How many replicas it takes: quorum sizes, and the counting of votes.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.core.quorum;

@@ -1,2 +1,6 @@
-/** What operators' commands are made of. A program that has them can build its own commands of the same parts. */
+/**
+ * What operators' commands are made of. A program that has them can build its own commands of the same parts.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.operator.cli;

@@ -1,2 +1,6 @@
-/** The sample: a replicated key-value store, its client and its command line. */
+/**
+ * The sample: a replicated key-value store, its client and its command line.
+ *
+ * <p>API level: stable.
+ */
 package dev.quorate.sample.kv;

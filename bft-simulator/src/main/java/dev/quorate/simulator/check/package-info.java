@@ -1,2 +1,6 @@
-/** What every run has to keep to: one checker for each invariant, and a checker for linearizability. */
+/**
+ * What every run has to keep to: one checker for each invariant, and a checker for linearizability.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.simulator.check;

@@ -1,2 +1,6 @@
-/** The command line of the simulator. */
+/**
+ * The command line of the simulator.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.simulator.cli;

@@ -1,2 +1,6 @@
-/** Signatures for simulations: fast, and worthless outside of one. */
+/**
+ * Signatures for simulations: fast, and worthless outside of one.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.simulator.crypto;

@@ -1,2 +1,6 @@
-/** A simulated file system that loses, tears and damages what is written to it, from a seed: for stores in files. */
+/**
+ * A simulated file system that loses, tears and damages what is written to it, from a seed: for stores in files.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.simulator.disk;

@@ -1,2 +1,6 @@
-/** What makes a run repeatable: one seed, virtual time, a total order of events, and a digest of all of them. */
+/**
+ * What makes a run repeatable: one seed, virtual time, a total order of events, and a digest of all of them.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.simulator.kernel;

@@ -1,2 +1,6 @@
-/** The network of a run: links that delay, lose, repeat and reorder frames, and that can be cut. */
+/**
+ * The network of a run: links that delay, lose, repeat and reorder frames, and that can be cut.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.simulator.network;

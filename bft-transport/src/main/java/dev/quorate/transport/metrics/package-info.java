@@ -1,2 +1,6 @@
-/** What the runtime counts. */
+/**
+ * What the runtime counts.
+ *
+ * <p>API level: stable.
+ */
 package dev.quorate.transport.metrics;

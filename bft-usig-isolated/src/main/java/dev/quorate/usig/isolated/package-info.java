@@ -10,5 +10,7 @@
  *
  * <p><b>What it does not protect against.</b> Whoever is root, or takes over the USIG's own user; an older copy of the
  * whole directory put back, unless the replica's log knows better. Hardware with a counter of its own does.
+ *
+ * <p>API level: internal.
  */
 package dev.quorate.usig.isolated;

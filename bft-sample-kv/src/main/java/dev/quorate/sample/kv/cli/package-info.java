@@ -1,2 +1,6 @@
-/** The command line of the sample: one class for each command, and what they share. */
+/**
+ * The command line of the sample: one class for each command, and what they share.
+ *
+ * <p>API level: internal.
+ */
 package dev.quorate.sample.kv.cli;

@@ -1,0 +1,118 @@
+package dev.quorate.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.project.Sources.Source;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The promise of docs/api.md holds. */
+class StableApiTest {
+    private static final Pattern TYPE = Pattern.compile("dev\\.quorate\\.[\\w.]+");
+    private static final Path LISTS = Path.of("src/test/resources/api");
+
+    /** The packages and types in the table of stable ones. */
+    private static final Set<String> STABLE = Sources.read(Sources.ROOT.resolve("docs/api.md"))
+            .lines()
+            .filter(line -> line.startsWith("| `bft-"))
+            .flatMap(line -> TYPE.matcher(line).results().map(MatchResult::group))
+            .collect(Collectors.toSet());
+
+    private static final List<Source> SOURCES = Sources.in("src/main/java");
+    private static final SortedSet<String> CURRENT = new TreeSet<>();
+
+    /** Also writes both lists as they are now to {@code target}, from where a new signature can be copied. */
+    @BeforeAll
+    static void readSignatures() throws ClassNotFoundException, IOException {
+        for (Source source : SOURCES) {
+            if (!source.isPackageInfo() && isStable(source.name())) {
+                CURRENT.addAll(
+                        Signatures.of(Class.forName(source.name(), false, StableApiTest.class.getClassLoader())));
+            }
+        }
+        Files.write(Path.of("target/stable.txt"), current(false));
+        Files.write(Path.of("target/hooks.txt"), current(true));
+    }
+
+    @Test
+    void noStableSignatureDisappears() {
+        assertNone(
+                Signatures.lost(listed("stable.txt"), CURRENT),
+                "Programs may use these signatures, which are gone or have changed. Restore them, deprecated if need be,"
+                        + " and add the new form beside them");
+    }
+
+    @Test
+    void noImplementationOfAStableTypeLacksAMethod() {
+        List<String> promised = new ArrayList<>(listed("stable.txt"));
+        promised.addAll(listed("hooks.txt"));
+        assertNone(
+                Signatures.newlyAbstract(promised, CURRENT),
+                "Programs that implement these types would no longer compile. Give these methods a default body");
+    }
+
+    @Test
+    void onlyHooksNameInternalTypes() {
+        List<String> unlisted = new ArrayList<>(current(true));
+        unlisted.removeAll(listed("hooks.txt"));
+        assertNone(
+                unlisted,
+                "These signatures of stable types name an internal type. Use a stable type or hide the member. If it is"
+                        + " meant as a hook, add it to " + LISTS.resolve("hooks.txt"));
+    }
+
+    @Test
+    void noHookChangesUnnoticed() {
+        assertNone(
+                Signatures.lost(listed("hooks.txt"), CURRENT),
+                "These hooks are gone or have changed. If that is intended, say so in CHANGELOG.md and copy"
+                        + " target/hooks.txt to " + LISTS);
+    }
+
+    @Test
+    void everyPackageStatesItsLevel() {
+        SortedSet<String> missing = new TreeSet<>();
+        SOURCES.forEach(source -> missing.add(source.packageName() + ": " + level(source)));
+        SOURCES.stream()
+                .filter(source -> source.isPackageInfo() && source.text().contains(level(source)))
+                .forEach(source -> missing.remove(source.packageName() + ": " + level(source)));
+        assertNone(List.copyOf(missing), "Add these sentences to the package-info.java of these packages");
+    }
+
+    private static String level(Source source) {
+        return "API level: " + (STABLE.contains(source.packageName()) ? "stable" : "internal");
+    }
+
+    private static List<String> current(boolean hooks) {
+        return CURRENT.stream().filter(line -> namesInternalType(line) == hooks).toList();
+    }
+
+    private static boolean namesInternalType(String line) {
+        return TYPE.matcher(line.replace("...", "")).results().anyMatch(type -> !isStable(type.group()));
+    }
+
+    private static boolean isStable(String type) {
+        return STABLE.contains(type) || STABLE.contains(type.substring(0, type.lastIndexOf('.')));
+    }
+
+    private static List<String> listed(String file) {
+        return Sources.read(LISTS.resolve(file)).lines().toList();
+    }
+
+    private static void assertNone(List<String> lines, String advice) {
+        assertThat(lines)
+                .withFailMessage("%s (see docs/api.md):%n  %s", advice, String.join("\n  ", lines))
+                .isEmpty();
+    }
+}
