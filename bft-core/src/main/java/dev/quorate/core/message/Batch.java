@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * What is ordered at one sequence number. A batch with nothing in it is a <em>null batch</em>.
  *
- * @param ofReplica what replicas, and not clients, have to order: a REJOIN or a STABLE, verified. Where there is one, there
+ * @param ofReplica what replicas, and not clients, have to order: a verified message of a type that the protocol lists. Where there is one, there
  *     are no requests and no proposed values
  * @param requests in the order in which they execute
  * @param values what the primary proposes beside them; {@link ProposedValues#NONE} in a null batch
@@ -27,11 +27,6 @@ public record Batch(
     /** What a replica that rejoins has ordered, if this is that. */
     public Optional<Rejoin> rejoin() {
         return ofReplica.filter(Rejoin.class::isInstance).map(Rejoin.class::cast);
-    }
-
-    /** The certificate that says from where on the streams of MinBFT matter, if this is that. */
-    public Optional<StableCertificate> marks() {
-        return ofReplica.filter(Stable.class::isInstance).map(said -> ((Stable) said).certificate());
     }
 
     public Batch {

@@ -5,7 +5,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.ReplicaMessage;
-import dev.quorate.core.smr.execution.StreamStarts.Starts;
+import dev.quorate.core.minbft.StreamStarts.Starts;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,6 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.execution.EpochEnd;
-import dev.quorate.core.smr.execution.StreamStarts;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.core.wire.Sealer;
 import java.util.function.Supplier;
@@ -22,10 +21,16 @@ import java.util.function.Supplier;
  * see that a checker notices. Production code uses them as they are.
  */
 public class MinParts extends CommonParts {
-    /** From where on streams matter is what {@code f+1} replicas say, so that a correct one does. */
+    /** Streams start where {@code f+1} replicas say, so that a correct one does. */
     @Override
-    public StreamStarts starts(ClusterConfig config) {
+    public StreamStarts protocolState(ClusterConfig config) {
         return new StreamStarts(config, quorums(config).weak());
+    }
+
+    /** A replica fetches the streams, and so all votes. */
+    @Override
+    public final boolean fetchesAboveStable() {
+        return true;
     }
 
     @Override

@@ -22,6 +22,7 @@ final class OrderedStarts {
 
     private final ReplicaParts parts;
     private final MinCheckpoints checkpoints;
+    private final StreamStarts replicated;
     private final Streams streams;
     private final OldCopy oldCopy;
     private final SequenceNumber begin;
@@ -30,6 +31,7 @@ final class OrderedStarts {
     OrderedStarts(ReplicaParts parts, Streams streams, OldCopy oldCopy) {
         this.parts = parts;
         this.checkpoints = (MinCheckpoints) parts.checkpoints;
+        this.replicated = (StreamStarts) parts.execution.protocolState();
         this.streams = streams;
         this.oldCopy = oldCopy;
         this.begin = parts.epochEnd.begin().sequenceNumber();
@@ -65,11 +67,11 @@ final class OrderedStarts {
     private boolean isDue(SequenceNumber at) {
         return isReserved(at)
                 && parts.window.low().isAfter(begin)
-                && parts.execution.starts(stableAndStored()).isPresent();
+                && replicated.at(stableAndStored()).isPresent();
     }
 
     private long votesLeft(StableCertificate certificate) {
-        return streams.votesFrom(parts.execution.startsWith(certificate));
+        return streams.votesFrom(replicated.with(certificate));
     }
 
     void onTick() {
@@ -93,7 +95,8 @@ final class OrderedStarts {
         int ofPrimary = streams.of(parts.primary()).sender.votes() - 1; // Without this proposal.
         boolean leavesTooMuch =
                 Math.max(streams.own().sender.votes(), ofPrimary) > BACKUP_WINDOWS * parts.window.length();
-        return batch.marks().isPresent() && !(leavesTooMuch && parts.hasScheduledStable());
+        return batch.ofReplica().flatMap(StreamStarts::certificateIn).isPresent()
+                && !(leavesTooMuch && parts.hasScheduledStable());
     }
 
     // --- all replicas
@@ -104,7 +107,7 @@ final class OrderedStarts {
         boolean isThere =
                 state.isAfter(SequenceNumber.ZERO) || parts.window.low().equals(SequenceNumber.ZERO);
         if (isThere && !parts.execution.isInstalling()) {
-            parts.execution.starts(state).ifPresent(starts -> {
+            replicated.at(state).ifPresent(starts -> {
                 streams.startFrom(starts, starts.after().equals(begin));
                 oldCopy.requireCertifiedBefore(
                         starts.positions().get(parts.self.value()).counter());

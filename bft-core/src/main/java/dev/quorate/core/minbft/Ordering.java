@@ -107,7 +107,7 @@ final class Ordering {
         }
         Batch batch = prepare.batch().get();
         // A replica that executes this batch forgets messages. So nothing that they concern may still be open.
-        batch.marks().ifPresent(parts.checkpoints::learn);
+        batch.ofReplica().flatMap(StreamStarts::certificateIn).ifPresent(parts.checkpoints::learn);
         if (log.accepts(at)) {
             MinSlot slot = log.slot(at);
             slot.in(prepare.view()).proposal = received;

@@ -5,8 +5,8 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.minbft.StreamStarts.Starts;
 import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.execution.StreamStarts.Starts;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.wire.Verified;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ record Recovery(ReplicaParts parts, Streams streams, ViewChanges viewChanges) {
         List<Verified<? extends Message>> records = memory.records();
         viewChanges.recall(records, memory.lastUnsigned());
         if (!memory.states().isEmpty() || parts.window.low().equals(SequenceNumber.ZERO)) {
-            parts.execution.starts(parts.window.low()).ifPresent(starts -> startStreams(epoch, starts, records));
+            replicated().at(parts.window.low()).ifPresent(starts -> startStreams(epoch, starts, records));
         }
         // Outside of a view this replica does not vote, so it sends nothing meanwhile.
         parts.synchronizer.resume(View.ZERO, false);
@@ -40,12 +40,16 @@ record Recovery(ReplicaParts parts, Streams streams, ViewChanges viewChanges) {
         parts.synchronizer.resume(view, view.equals(View.ZERO));
     }
 
+    private StreamStarts replicated() {
+        return (StreamStarts) parts.execution.protocolState();
+    }
+
     private void startStreams(Epoch epoch, Starts starts, List<Verified<? extends Message>> records) {
         boolean areFirst = starts.after().equals(epoch.begin());
         streams.startFrom(starts, areFirst);
         // Earlier releases had no later epochs. There, a gap before a PAST would look like a lost start.
         if (areFirst && epoch.isFirst() && EarlierRelease.lacksStarts(records, starts)) {
-            streams.startFrom(parts.execution.startsWith(parts.checkpoints.certificate()), false);
+            streams.startFrom(replicated().with(parts.checkpoints.certificate()), false);
         }
     }
 }

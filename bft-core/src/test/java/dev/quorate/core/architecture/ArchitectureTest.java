@@ -20,6 +20,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.quorate.core.Protocol;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Collection;
@@ -262,6 +263,19 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage(CORE + ".pbft..", CORE + ".minbft..", CORE + ".client..", CORE + ".runtime..")
             .because("the protocols use the bookkeeping by composition, not the other way round");
+
+    @ArchTest
+    static final ArchRule SHARED_PARTS_KNOW_NO_STREAMS = noClasses()
+            .that()
+            .resideInAPackage(CORE + ".smr..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(".*\\.(message\\.(Min|Stream|FetchLog|Beginning).*|Pasts|UniqueIdentifier)")
+            .orShould()
+            .accessField(Protocol.class, "MINBFT")
+            .orShould()
+            .accessField(Protocol.class, "PBFT")
+            .because("they do not ask which protocol runs: MinBFT adds what it needs as a ProtocolState");
 
     @ArchTest
     static final ArchRule SHARED_PARTS_KNOW_ONLY_THOSE_BELOW = layeredArchitecture()

@@ -11,7 +11,6 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.quorum.QuorumSystem;
-import dev.quorate.core.smr.execution.StreamStarts;
 import dev.quorate.core.smr.state.SessionTable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -191,7 +190,7 @@ final class BrokenRulesTest {
                         "starts that one replica names",
                         new MinParts() {
                             @Override
-                            public StreamStarts starts(ClusterConfig config) {
+                            public StreamStarts protocolState(ClusterConfig config) {
                                 return new StreamStarts(config, 1);
                             }
                         },

@@ -101,7 +101,6 @@ class BatchOfReplicaTest {
         Batch batch = accepted(Batches.of(rejoin));
 
         assertThat(batch.rejoin()).contains(rejoin.message());
-        assertThat(batch.marks()).isEmpty();
         assertThat(batch.requests()).isEmpty();
     }
 
@@ -111,7 +110,7 @@ class BatchOfReplicaTest {
             Verified<Stable> stable = stable(signers, 2);
             Batch batch = accepted(Batches.of(stable));
 
-            assertThat(batch.marks()).contains(stable.message().certificate());
+            assertThat(batch.ofReplica()).contains(stable.message());
             assertThat(batch.rejoin()).isEmpty();
         }
     }

@@ -7,10 +7,10 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.minbft.MinParts;
+import dev.quorate.core.minbft.StreamStarts;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.execution.EpochEnd;
-import dev.quorate.core.smr.execution.StreamStarts;
 import dev.quorate.core.smr.state.SessionTable;
 
 /** Parts of MinBFT, each with one mistake that a person might make. */
@@ -46,7 +46,7 @@ public final class BrokenMinParts {
     /** A stream begins where whoever says most has it begin. */
     public static final class AnybodysWord extends MinParts {
         @Override
-        public StreamStarts starts(ClusterConfig config) {
+        public StreamStarts protocolState(ClusterConfig config) {
             return new StreamStarts(config, 1);
         }
     }

@@ -8,10 +8,11 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.ProposedValues;
+import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
@@ -23,8 +24,6 @@ import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
-import dev.quorate.crypto.Bytes;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,7 +66,7 @@ public final class Execution {
     private final EpochEnd epochEnd;
     private final SessionTable sessions;
     private final Rejoins rejoins;
-    private final StreamStarts starts;
+    private final ProtocolState protocolState;
     private final RequestPool pool;
     private final Replies replies;
     private final Effects effects;
@@ -92,7 +91,7 @@ public final class Execution {
             EpochEnd epochEnd,
             SessionTable sessions,
             Rejoins rejoins,
-            StreamStarts starts,
+            ProtocolState protocolState,
             RequestPool pool,
             Replies replies,
             Effects effects,
@@ -102,7 +101,7 @@ public final class Execution {
         this.epochEnd = epochEnd;
         this.sessions = sessions;
         this.rejoins = rejoins;
-        this.starts = starts;
+        this.protocolState = protocolState;
         this.pool = pool;
         this.replies = replies;
         this.effects = effects;
@@ -168,14 +167,14 @@ public final class Execution {
         NavigableMap<Integer, Result> answered = new TreeMap<>();
         List<Operation> operations = new ArrayList<>();
         AgreedValues agreed = agree(batch.values());
-        batch.rejoin().ifPresent(rejoin -> rejoins.execute(rejoin, starts.earliestEnd(at)));
-        batch.marks().ifPresent(starts::execute);
+        batch.ofReplica().ifPresent(ordered -> execute(ordered, at));
         for (Request request : batch.requests()) {
             RequestId id = request.id();
             switch (sessions.schedule(id, at)) {
                 case EXECUTE -> {
                     if (request.change()) {
-                        answered.put(requests.size(), epochEnd.execute(request.operation(), starts.earliestEnd(at)));
+                        answered.put(
+                                requests.size(), epochEnd.execute(request.operation(), protocolState.earliestEnd(at)));
                     } else {
                         operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size()));
                     }
@@ -201,6 +200,14 @@ public final class Execution {
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
         effects.add(new Effect.Execute(at, operations));
+    }
+
+    private void execute(ReplicaMessage ordered, SequenceNumber at) {
+        if (ordered instanceof Rejoin rejoin) {
+            rejoins.execute(rejoin, protocolState.earliestEnd(at));
+        } else {
+            protocolState.execute(ordered);
+        }
     }
 
     /** The larger of the proposed time and that of the batch before: time never goes back. */
@@ -241,39 +248,25 @@ public final class Execution {
         return isWhole && window.isCheckpoint(executed) ? Optional.of(bookkeeping()) : Optional.empty();
     }
 
-    /**
-     * What the replica itself keeps as replicated state: the agreed time, how the epoch ends, who has rejoined, where the
-     * streams begin, and the sessions.
-     */
+    /** What the replica itself keeps as replicated state. */
     private Bookkeeping bookkeeping() {
         unstable.add(executed, sessions.takeNewResultBytes(), window.low());
-        Bytes first = epochEnd.encode(timeMillis);
-        Bytes streams = starts.encode(executed);
-        Bytes rejoined = rejoins.encode(!streams.isEmpty());
-        return sessions.freeze(Bytes.wrap(ByteBuffer.allocate(first.length() + rejoined.length() + streams.length())
-                .put(first.unsafeBuffer())
-                .put(rejoined.unsafeBuffer())
-                .put(streams.unsafeBuffer())
-                .array()));
+        return Bookkeeping.of(
+                new Bookkeeping.Head(
+                        timeMillis, epochEnd.snapshot(), rejoins.snapshot(), protocolState.snapshot(executed)),
+                sessions);
     }
 
-    /** Takes over what comes before the sessions; returns the agreed time. */
-    private long decode(ByteBuffer in, SequenceNumber at) {
-        long time = epochEnd.decode(in);
-        boolean hasStarts = rejoins.decode(in);
-        starts.decode(in, hasStarts, at, epochEnd.beganAt(at));
-        return time;
+    private void restore(SequenceNumber at, Bookkeeping.Head head) {
+        timeMillis = head.timeMillis();
+        epochEnd.restore(head.end());
+        rejoins.restore(head.rejoins());
+        protocolState.restore(at, head.protocol());
     }
 
-    /** Where the MinBFT streams start for a replica that has the state at {@code stable}. */
-    public Optional<StreamStarts.Starts> starts(SequenceNumber stable) {
-        starts.discard(stable);
-        return starts.since(stable);
-    }
-
-    /** What the starts would be if a certificate was ordered now. */
-    public StreamStarts.Starts startsWith(StableCertificate certificate) {
-        return starts.with(certificate);
+    /** The replicated state that the protocol adds. */
+    public ProtocolState protocolState() {
+        return protocolState;
     }
 
     /** Whether the service is getting another state. */
@@ -287,8 +280,8 @@ public final class Execution {
     }
 
     /** After a restart, before the service has its state again: reads the bookkeeping that the protocol needs. */
-    public void recall(SequenceNumber at, Bytes bookkeeping) {
-        decode(ByteBuffer.wrap(bookkeeping.unsafeArray()), at);
+    public void recall(SequenceNumber at, StateImage state) {
+        restore(at, Bookkeeping.headOf(state));
     }
 
     /** The service has the state at {@code at}: goes on from there. */
@@ -302,11 +295,7 @@ public final class Execution {
         executed = at;
         history.startOver();
         unstable.startOver();
-        ByteBuffer in = ByteBuffer.wrap(image.bookkeeping().unsafeArray());
-        timeMillis = decode(in, at);
-        byte[] table = new byte[in.remaining()];
-        in.get(table);
-        sessions.decode(Bytes.wrap(table), image.largeResults());
+        restore(at, Bookkeeping.restore(image, sessions));
         if (epochEnd.beganAt(at)) {
             sessions.retain(epochEnd.clients());
         }

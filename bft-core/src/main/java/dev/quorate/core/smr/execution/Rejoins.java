@@ -15,7 +15,7 @@ import dev.quorate.core.smr.Window;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
-import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -34,7 +34,6 @@ import java.util.TreeSet;
  */
 public final class Rejoins {
     private static final int WINDOWS = 4;
-    private static final int ENTRY_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES + Rejoin.NONCE_BYTES;
 
     private static final class Pending {
         private final Verified<Rejoin> rejoin;
@@ -218,35 +217,12 @@ public final class Rejoins {
 
     // --- replicated state
 
-    /** @param continued whether other data follows */
-    Bytes encode(boolean continued) {
-        ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + executed.size() * ENTRY_BYTES)
-                .putInt(continued ? ~executed.size() : executed.size());
-        executed.forEach((number, at) -> out.putInt(number)
-                .putLong(0)
-                .put(new byte[Rejoin.NONCE_BYTES])
-                .putLong(at.value())
-                .putInt(0));
-        return Bytes.wrap(out.array());
+    NavigableMap<Integer, SequenceNumber> snapshot() {
+        return Collections.unmodifiableNavigableMap(executed);
     }
 
-    /**
-     * Reads what {@link #encode} wrote, and advances {@code in} past it. The format from before REJOINs ended epochs
-     * stored incarnation, nonce and USIG beside the position.
-     *
-     * @return whether something follows
-     */
-    boolean decode(ByteBuffer in) {
+    void restore(NavigableMap<Integer, SequenceNumber> snapshot) {
         executed.clear();
-        int count = in.getInt();
-        for (int left = count < 0 ? ~count : count; left > 0; left--) {
-            int number = in.getInt();
-            in.position(in.position() + Long.BYTES + Rejoin.NONCE_BYTES);
-            SequenceNumber at = new SequenceNumber(in.getLong());
-            int usig = in.getInt();
-            in.position(in.position() + usig);
-            executed.put(number, at);
-        }
-        return count < 0;
+        executed.putAll(snapshot);
     }
 }

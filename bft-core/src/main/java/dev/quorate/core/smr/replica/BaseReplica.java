@@ -205,7 +205,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
     private void recover(Event.Recovered memory) {
         // A replica that has lost its memory cannot tell whether its own states were right.
         if (!memory.amnesic()) {
-            memory.states().forEach((at, state) -> parts.execution.recall(at, state.bookkeeping()));
+            memory.states().forEach(parts.execution::recall);
         }
         for (Verified<? extends Message> record : memory.records()) {
             if (record.message() instanceof Stable) {

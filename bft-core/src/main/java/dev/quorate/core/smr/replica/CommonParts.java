@@ -9,7 +9,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.execution.EpochEnd;
-import dev.quorate.core.smr.execution.StreamStarts;
+import dev.quorate.core.smr.execution.ProtocolState;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.wire.Sealer;
 import java.util.function.Supplier;
@@ -27,9 +27,13 @@ public class CommonParts {
         return new SessionTable(limits);
     }
 
-    /** Where the streams start. With PBFT, which has no streams, this stays empty. */
-    public StreamStarts starts(ClusterConfig config) {
-        return new StreamStarts(config, 0);
+    public ProtocolState protocolState(ClusterConfig config) {
+        return ProtocolState.NONE;
+    }
+
+    /** Whether the protocol itself fetches what a replica has missed above the stable checkpoint. */
+    public boolean fetchesAboveStable() {
+        return false;
     }
 
     public EpochEnd epochEnd(ClusterConfig config, Window window) {

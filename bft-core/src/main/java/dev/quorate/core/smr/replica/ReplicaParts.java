@@ -3,7 +3,6 @@ package dev.quorate.core.smr.replica;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
@@ -98,13 +97,21 @@ public final class ReplicaParts {
         rejoins = new Rejoins(self, config, quorums.weak(), epochEnd, sealer, window, effects);
 
         execution = new Execution(
-                readings, window, epochEnd, sessions, rejoins, made.starts(config), pool, replies, effects, limits);
-        boolean minBft = config.protocol() == Protocol.MINBFT;
+                readings,
+                window,
+                epochEnd,
+                sessions,
+                rejoins,
+                made.protocolState(config),
+                pool,
+                replies,
+                effects,
+                limits);
         backlog = new Backlog(
                 self,
                 config.n(),
                 quorums.weak(),
-                minBft,
+                made.fetchesAboveStable(),
                 sealer,
                 window,
                 execution,

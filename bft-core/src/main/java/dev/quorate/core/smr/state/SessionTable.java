@@ -172,7 +172,7 @@ public class SessionTable {
      *
      * @param first the replica's other bookkeeping, which precedes the table
      */
-    public Bookkeeping freeze(Bytes first) {
+    Bookkeeping freeze(Bytes first) {
         List<KeptResults.OfClient> kept = results.freeze();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -212,7 +212,7 @@ public class SessionTable {
      *
      * @param large the values of large results
      */
-    public void decode(Bytes table, InputStream large) {
+    void decode(Bytes table, InputStream large) {
         clients.clear();
         evictions.clear();
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(table.unsafeArray()))) {

@@ -13,6 +13,7 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
@@ -49,8 +50,8 @@ final class Replicated {
 
     private Replicated withStateIn(ClusterConfig of) {
         Replicated other = new Replicated(keys, of);
-        other.end.decode(ByteBuffer.wrap(end.encode(0).toArray()));
-        other.rejoins.decode(ByteBuffer.wrap(rejoins.encode(false).toArray()));
+        other.end.restore(end.snapshot());
+        other.rejoins.restore(rejoins.snapshot());
         return other;
     }
 
@@ -85,12 +86,7 @@ final class Replicated {
     }
 
     /** What goes into a state. */
-    Bytes encoded() {
-        Bytes first = end.encode(0);
-        Bytes second = rejoins.encode(false);
-        return Bytes.wrap(ByteBuffer.allocate(first.length() + second.length())
-                .put(first.unsafeBuffer())
-                .put(second.unsafeBuffer())
-                .array());
+    Bookkeeping.Head encoded() {
+        return new Bookkeeping.Head(0, end.snapshot(), rejoins.snapshot(), Bytes.EMPTY);
     }
 }

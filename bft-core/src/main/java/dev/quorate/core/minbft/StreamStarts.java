@@ -1,4 +1,4 @@
-package dev.quorate.core.smr.execution;
+package dev.quorate.core.minbft;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
@@ -6,9 +6,12 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
+import dev.quorate.core.smr.execution.ProtocolState;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UniqueIdentifier;
 import java.nio.ByteBuffer;
@@ -28,7 +31,7 @@ import java.util.stream.Stream;
  *
  * <p>Bound: one for each checkpoint of a window.
  */
-public final class StreamStarts {
+public final class StreamStarts implements ProtocolState {
     /**
      * Where the streams start.
      *
@@ -36,8 +39,8 @@ public final class StreamStarts {
      * @param positions for each replica in the order of the ids
      * @param lastViews likewise, the highest view for which a replica had left, according to any signer: one of them is correct
      */
-    public record Starts(SequenceNumber after, List<StreamPosition> positions, List<View> lastViews) {
-        public Starts {
+    record Starts(SequenceNumber after, List<StreamPosition> positions, List<View> lastViews) {
+        Starts {
             positions = List.copyOf(positions);
             lastViews = List.copyOf(lastViews);
         }
@@ -76,7 +79,7 @@ public final class StreamStarts {
     }
 
     /** The starts that belong to the state at the stable checkpoint; empty if this replica lacks that state. */
-    public Optional<Starts> since(SequenceNumber stable) {
+    Optional<Starts> since(SequenceNumber stable) {
         Map.Entry<SequenceNumber, Starts> last = atCheckpoints.floorEntry(stable);
         return last != null
                 ? Optional.of(last.getValue())
@@ -85,7 +88,22 @@ public final class StreamStarts {
                         : Optional.of(atCheckpoints.firstEntry().getValue());
     }
 
-    /** Executes a batch with a certificate. */
+    /** The starts that belong to the state at the stable checkpoint. Those of older states are discarded. */
+    Optional<Starts> at(SequenceNumber stable) {
+        discard(stable);
+        return since(stable);
+    }
+
+    /** The certificate that an ordered message holds, if any. */
+    static Optional<StableCertificate> certificateIn(ReplicaMessage ordered) {
+        return ordered instanceof Stable stable ? Optional.of(stable.certificate()) : Optional.empty();
+    }
+
+    @Override
+    public void execute(ReplicaMessage ordered) {
+        certificateIn(ordered).ifPresent(this::execute);
+    }
+
     void execute(StableCertificate certificate) {
         if (current != null) {
             current = with(certificate);
@@ -93,7 +111,7 @@ public final class StreamStarts {
     }
 
     /** The starts that executing a certificate would produce. To be called only if this replica has a state. */
-    public Starts with(StableCertificate certificate) {
+    Starts with(StableCertificate certificate) {
         if (!certificate.sequenceNumber().isAfter(current.after())) {
             return current;
         }
@@ -148,7 +166,8 @@ public final class StreamStarts {
      * The first position from {@code at} on at which the epoch may end. The next one takes over the starts. Earlier releases ordered
      * none, and kept only two windows of messages: after an upgrade, the end has to wait for the position that orders the first ones.
      */
-    SequenceNumber earliestEnd(SequenceNumber at) {
+    @Override
+    public SequenceNumber earliestEnd(SequenceNumber at) {
         long window = config.limits().get(Limit.WINDOW);
         boolean areMissing = config.usig().isPresent()
                 && config.epoch().isFirst()
@@ -160,7 +179,8 @@ public final class StreamStarts {
     // --- as part of a state
 
     /** What belongs to the state at a checkpoint; empty before anything was ordered. */
-    Bytes encode(SequenceNumber checkpoint) {
+    @Override
+    public Bytes snapshot(SequenceNumber checkpoint) {
         if (current == null || config.usig().isEmpty()) {
             return Bytes.EMPTY;
         }
@@ -197,13 +217,11 @@ public final class StreamStarts {
         return Bytes.wrap(out.array());
     }
 
-    /**
-     * Reads what {@link #encode} wrote, and advances {@code in} past it.
-     *
-     * @param present whether it wrote anything
-     * @param begins whether this epoch begins with that state
-     */
-    void decode(ByteBuffer in, boolean present, SequenceNumber checkpoint, boolean begins) {
+    @Override
+    public void restore(SequenceNumber checkpoint, Bytes snapshot) {
+        ByteBuffer in = snapshot.unsafeBuffer();
+        boolean present = !snapshot.isEmpty();
+        boolean begins = checkpoint.equals(config.epoch().begin());
         SequenceNumber after = SequenceNumber.ZERO;
         Map<Integer, StreamPosition> positions = new TreeMap<>();
         Map<Integer, View> lastViews = new TreeMap<>();
@@ -253,7 +271,7 @@ public final class StreamStarts {
     }
 
     /** Discards the starts of states older than the stable checkpoint. */
-    void discard(SequenceNumber stable) {
+    private void discard(SequenceNumber stable) {
         SequenceNumber last = atCheckpoints.floorKey(stable);
         if (last != null) {
             atCheckpoints.headMap(last, false).clear();

@@ -1,4 +1,4 @@
-package dev.quorate.core.smr.execution;
+package dev.quorate.core.minbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,6 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigIdentity;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -144,8 +143,7 @@ class StreamStartsTest {
 
     private static StreamStarts in(ClusterConfig config, Bytes state, SequenceNumber at) {
         StreamStarts others = new StreamStarts(config, WEAK);
-        boolean begins = !config.epoch().isFirst() && config.epoch().begin().equals(at);
-        others.decode(ByteBuffer.wrap(state.toArray()), !state.isEmpty(), at, begins);
+        others.restore(at, state);
         return others;
     }
 
@@ -153,25 +151,25 @@ class StreamStartsTest {
     @DisplayName("whoever gets the state at a checkpoint begins the streams where all do that have it")
     void theSameStateMeansTheSameStarts() {
         starts.execute(certificate(FOUR, at(20, 3, 12), at(20), at(20)));
-        Bytes state = starts.encode(EIGHT);
+        Bytes state = starts.snapshot(EIGHT);
         starts.execute(certificate(EIGHT, 30, 30, 30));
 
         StreamStarts restored = in(config, state, EIGHT);
 
         assertThat(restored.since(EIGHT)).isEqualTo(starts.since(EIGHT)).isPresent();
-        assertThat(restored.encode(EIGHT)).isEqualTo(state);
+        assertThat(restored.snapshot(EIGHT)).isEqualTo(state);
         restored.execute(certificate(EIGHT, 30, 30, 30));
         SequenceNumber later = new SequenceNumber(12);
-        assertThat(restored.encode(later)).isEqualTo(starts.encode(later));
+        assertThat(restored.snapshot(later)).isEqualTo(starts.snapshot(later));
     }
 
     @Test
     @DisplayName("before a checkpoint is stable the streams begin where the state before it says")
     void theStartsOfTheStableStateCount() {
         starts.execute(certificate(FOUR, 10, 10, 10));
-        starts.encode(EIGHT);
+        starts.snapshot(EIGHT);
         starts.execute(certificate(EIGHT, 20, 20, 20));
-        starts.encode(new SequenceNumber(12));
+        starts.snapshot(new SequenceNumber(12));
 
         assertThat(startAt(starts, EIGHT)).isEqualTo(at(10));
         assertThat(startAt(starts, new SequenceNumber(12))).isEqualTo(at(20));
@@ -182,7 +180,7 @@ class StreamStartsTest {
     @DisplayName("C6 in the next epoch streams go on where they were, but for those of new USIGs")
     void c6StreamsInTheNextEpoch() {
         starts.execute(certificate(FOUR, at(20, 3, 12), at(20), at(20)));
-        Bytes state = starts.encode(EIGHT);
+        Bytes state = starts.snapshot(EIGHT);
         UsigIdentity before = config.usig().orElseThrow().identities().get(1);
         Bytes renewed = new UsigIdentity(before.provider(), 7, before.key(), before.attestation()).encode();
         Bytes nonce = Bytes.wrap(new byte[32]);
@@ -199,7 +197,7 @@ class StreamStartsTest {
     @DisplayName("who has only a state of the epoch before does not know where the streams begin")
     void aStateFromBeforeTheEpoch() {
         starts.execute(certificate(FOUR, 20, 20, 20));
-        Bytes state = starts.encode(FOUR);
+        Bytes state = starts.snapshot(FOUR);
         ClusterConfig next = config.followedBy(Renewal.of(config).encode(), EIGHT, Digest.sha256(Bytes.EMPTY));
         assertThat(in(next, state, FOUR).since(EIGHT)).isEmpty();
     }
