@@ -1,6 +1,7 @@
 package dev.quorate.architecture;
 
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -51,4 +52,10 @@ class FloorsTest {
             .mayOnlyAccessLayers("crypto", "usig", "core", "trace")
             .ensureAllClassesAreContainedInArchitectureIgnoring("dev.quorate.testing..")
             .because("a floor that knows what stands on it cannot be used, tested or understood without it");
+
+    @ArchTest
+    static final ArchRule THE_SAMPLE_HAS_NO_CYCLES = slices().matching("dev.quorate.sample.(**)")
+            .should()
+            .beFreeOfCycles()
+            .because("packages in a cycle can only be understood together");
 }

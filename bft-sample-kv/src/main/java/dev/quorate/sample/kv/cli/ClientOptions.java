@@ -1,9 +1,7 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
-import dev.quorate.core.Limit;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
@@ -11,6 +9,8 @@ import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.WrongAnswers;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class ClientOptions {
 
     /** Connects if need be, and has one thing done. */
     <T> T call(Function<KvClient, CompletableFuture<T>> operation) throws IOException, InterruptedException {
-        ClusterConfig config = withTimeout(key.config(spec), timeout);
+        ClusterConfig config = Connections.withTimeout(key.config(spec), timeout);
         try (ClientKey.Lease client = key.lease(config)) {
             // The client gives up by itself after the timeout, and then knows more about why.
             T result = KvClient.await(operation.apply(new KvClient(client.bft())), timeout.plus(GRACE));
@@ -61,21 +61,8 @@ final class ClientOptions {
     }
 
     private CliException noQuorum(InvocationException failure) {
-        return CliException.failure(
-                noResult(timeout, failure) + "; what runs: " + Main.COMMAND + " status " + Text.quote(key.path()));
-    }
-
-    /** If replicas refuse the client, they have said why. */
-    static String noResult(Duration timeout, InvocationException failure) {
-        return "no result within " + Seconds.show(timeout) + ": too few replicas answer"
-                + (failure.getCause() instanceof ConfigException refusals ? " (" + refusals.getMessage() + ")" : "");
-    }
-
-    /** The same cluster, but a client that goes on trying for that long. */
-    static ClusterConfig withTimeout(ClusterConfig config, Duration timeout) {
-        Limit limit = Limit.CLIENT_TIMEOUT;
-        int millis = (int) Math.max(limit.min(), Math.min(timeout.toMillis(), limit.max()));
-        return config.withLimits(config.limits().with(limit, millis));
+        return CliException.failure(Connections.noResult(timeout, failure) + "; what runs: " + KvProgram.COMMAND
+                + " status " + Text.quote(key.path()));
     }
 
     /** A key or a value as it was typed. */

@@ -2,6 +2,8 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.operator.InitCommand;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.sample.kv.cli.shared.KvProgram;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ final class KvInitCommand extends InitCommand {
     @Override
     protected void requireOwnOptions() {
         if (storeMib != null) {
-            requireRange("--store-mib", storeMib, 1, ClusterFolder.MAX_STORE_MIB);
+            requireRange("--store-mib", storeMib, 1, KvFolder.MAX_STORE_MIB);
         }
     }
 
@@ -33,8 +35,8 @@ final class KvInitCommand extends InitCommand {
         if (storeMib == null) {
             return Map.of();
         }
-        new ClusterFolder(folder).setStoreMib(storeMib);
-        return Map.of(ClusterFolder.STORE_FILE, "how much the store may hold");
+        new KvFolder(folder).setStoreMib(storeMib);
+        return Map.of(KvFolder.STORE_FILE, "how much the store may hold");
     }
 
     @Override
@@ -42,6 +44,6 @@ final class KvInitCommand extends InitCommand {
         out.printf("Then use the store:%n");
         out.printf(
                 "  %1$s put %2$s hello world%n  %1$s get %2$s hello%n  %1$s status %2$s%n",
-                Main.COMMAND, Text.quote(folder));
+                KvProgram.COMMAND, Text.quote(folder));
     }
 }

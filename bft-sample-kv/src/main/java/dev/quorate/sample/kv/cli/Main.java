@@ -16,9 +16,6 @@ import picocli.CommandLine.ParseResult;
 
 /** Where the command line begins. */
 public final class Main {
-    /** How the user started this, for hints that can be copied; the script {@code kv} says it. */
-    static final String COMMAND = System.getenv().getOrDefault("KV_COMMAND", "kv");
-
     private Main() {}
 
     public static void main(String[] args) {

@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.sample.kv.cli.local.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

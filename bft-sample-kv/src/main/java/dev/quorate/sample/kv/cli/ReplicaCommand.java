@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
 import dev.quorate.core.storage.Durability;
@@ -15,6 +16,8 @@ import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.operator.cli.HttpAddress;
 import dev.quorate.operator.cli.ReplicaChoice;
 import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.sample.kv.cli.local.ReplicaTraffic;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.transport.NettyRuntime;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
@@ -75,11 +78,11 @@ final class ReplicaCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LogLevel.choose("INFO");
-        ClusterFolder folder = new ClusterFolder(choice.path());
+        KvFolder folder = new KvFolder(choice.path());
         int id = choice.id();
         ClusterConfig config = folder.config();
         Identity identity = folder.replicaIdentity(config, id);
-        ReplicaInfo self = dev.quorate.core.ClusterFolder.replica(config, id);
+        ReplicaInfo self = ClusterFolder.replica(config, id);
         String address = self.host() + ":" + self.port();
         Path firstStart = folder.firstStart(id);
         StoreProvider store = FileStore.in(folder.storeDirectory(id), durability);
@@ -148,7 +151,7 @@ final class ReplicaCommand implements Callable<Integer> {
             spec.commandLine()
                     .getOut()
                     .println("replica " + choice.id() + " is no member of the cluster any more; its files and "
-                            + new ClusterFolder(choice.path()).storeDirectory(choice.id())
+                            + new KvFolder(choice.path()).storeDirectory(choice.id())
                             + " can be deleted once the others have the state (see 'kv members')");
             return 0;
         }

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.shared.Connections;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -43,7 +44,7 @@ final class ShellCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         ClusterConfig config =
-                ClientOptions.withTimeout(key.config(spec), new Seconds().convert(ClientOptions.DEFAULT_TIMEOUT));
+                Connections.withTimeout(key.config(spec), new Seconds().convert(ClientOptions.DEFAULT_TIMEOUT));
         try (BftClient bft = key.connect(config);
                 // Without JLine's native code, for which newer versions of Java want a permission.
                 Terminal terminal =

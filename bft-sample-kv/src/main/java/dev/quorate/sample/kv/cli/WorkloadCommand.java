@@ -14,6 +14,9 @@ import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.KvResult.Applied;
 import dev.quorate.sample.kv.KvResult.Value;
+import dev.quorate.sample.kv.cli.bench.BenchLoadOptions;
+import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.sample.kv.workload.Call;
 import dev.quorate.sample.kv.workload.KeyHistory;
 import dev.quorate.sample.kv.workload.Workload;
@@ -87,7 +90,7 @@ final class WorkloadCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         BenchLoadOptions.requireRange("--clients", clients, 1, Workload.MAX_CLIENTS);
         BenchLoadOptions.requireRange("--keys", keys, 1, MAX_KEYS);
-        ClusterFolder folder = new ClusterFolder(path);
+        KvFolder folder = new KvFolder(path);
         ClusterConfig config = folder.config();
         Connections.requireClients(folder, config, clients);
         Progress progress = new Progress(spec);

@@ -1,5 +1,5 @@
 /**
- * The command line of the sample: one class for each command, and what they share.
+ * The command line of the sample: {@link dev.quorate.sample.kv.cli.Main} and one class for each of the store's commands.
  *
  * <p>API level: internal.
  */

@@ -8,6 +8,8 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.cli.Writers.Write;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

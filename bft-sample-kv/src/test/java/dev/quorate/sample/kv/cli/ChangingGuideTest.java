@@ -3,8 +3,11 @@ package dev.quorate.sample.kv.cli;
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +39,7 @@ class ChangingGuideTest {
         cluster = LocalCluster.create("kv-change-", Protocol.PBFT, 4, 4, ReplicaProcess.QUICK_START);
         Experiment.keepIfAsked(cluster);
         folder = cluster.folder().path();
-        new dev.quorate.core.ClusterFolder(folder).addAdministrators(1, 1);
+        new ClusterFolder(folder).addAdministrators(1, 1);
         cluster.start();
     }
 

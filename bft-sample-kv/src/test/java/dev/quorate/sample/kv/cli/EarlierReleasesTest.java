@@ -13,6 +13,9 @@ import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.local.FreePorts;
+import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -72,7 +75,7 @@ class EarlierReleasesTest {
                 "58424897-minbft-synced"
             })
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
-        ClusterFolder folder = unpack(release);
+        KvFolder folder = unpack(release);
         Epoch stored = folder.config().epoch();
         start(folder);
         try (KvClient kv = connect(folder)) {
@@ -104,7 +107,7 @@ class EarlierReleasesTest {
     @ParameterizedTest
     @ValueSource(strings = {"4e7a5d6-pbft", "4e7a5d6-minbft", "4e7a5d6-minbft-long", "4e7a5d6-minbft-rejoined"})
     void theClusterGetsAnAdministratorRightAfterTheUpgrade(String release) throws Exception {
-        ClusterFolder folder = unpack(release);
+        KvFolder folder = unpack(release);
         start(folder);
         try (KvClient kv = connect(folder)) {
             await(kv.size());
@@ -127,7 +130,7 @@ class EarlierReleasesTest {
         assertThat(await(kv.get(bytes("large")))).contains(Bytes.wrap(new byte[20_000]));
     }
 
-    private void start(ClusterFolder folder) throws IOException {
+    private void start(KvFolder folder) throws IOException {
         ClusterConfig config = folder.config();
         for (int id = 0; id < config.n(); id++) {
             Replica.Builder builder = Replica.builder()
@@ -142,8 +145,8 @@ class EarlierReleasesTest {
         }
     }
 
-    private static KvClient connect(ClusterFolder folder) throws IOException {
-        ClusterConfig config = ClientOptions.withTimeout(folder.config(), PATIENCE);
+    private static KvClient connect(KvFolder folder) throws IOException {
+        ClusterConfig config = Connections.withTimeout(folder.config(), PATIENCE);
         return KvClient.connect(config, folder.clientIdentity(config, 0));
     }
 
@@ -156,7 +159,7 @@ class EarlierReleasesTest {
     }
 
     /** The folder that a release left, with ports that are free now. */
-    private ClusterFolder unpack(String release) throws IOException {
+    private KvFolder unpack(String release) throws IOException {
         try (InputStream resource = EarlierReleasesTest.class.getResourceAsStream("/clusters/" + release + ".zip");
                 ZipInputStream in = new ZipInputStream(resource)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
@@ -169,7 +172,7 @@ class EarlierReleasesTest {
                 }
             }
         }
-        ClusterFolder folder = new ClusterFolder(directory);
+        KvFolder folder = new KvFolder(directory);
         ClusterConfig config = ClusterConfig.load(folder.configFile());
         List<Integer> ports = FreePorts.find(config.n());
         String yaml = Files.readString(folder.configFile());

@@ -8,6 +8,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.StatusProbe;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,6 +9,8 @@ import dev.quorate.core.Replica;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Ports;
 import java.nio.charset.StandardCharsets;
@@ -39,9 +41,8 @@ class FastGetTest {
 
     @Test
     void aGetSeesWhatHasCompleted() throws Exception {
-        ClusterFolder cluster =
-                ClusterFolder.create(folder, Choices.of(Protocol.PBFT).withFastReads(true), Ports.next(4), 2);
-        ClusterConfig config = ClientOptions.withTimeout(cluster.config(), Patience.LIMIT);
+        KvFolder cluster = KvFolder.create(folder, Choices.of(Protocol.PBFT).withFastReads(true), Ports.next(4), 2);
+        ClusterConfig config = Connections.withTimeout(cluster.config(), Patience.LIMIT);
         List<Replica> replicas = new ArrayList<>();
         try {
             for (int id = 0; id < 4; id++) {

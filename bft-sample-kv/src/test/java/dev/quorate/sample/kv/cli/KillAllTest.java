@@ -7,6 +7,8 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.sample.kv.cli.Writers.Write;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

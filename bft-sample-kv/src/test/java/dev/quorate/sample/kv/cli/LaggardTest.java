@@ -9,6 +9,8 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.StatusProbe;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

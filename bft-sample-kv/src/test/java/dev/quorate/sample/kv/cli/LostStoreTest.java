@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +29,7 @@ class LostStoreTest {
             writers.awaitMore(10);
             stop(cluster, VICTIM);
             assertStatusWithoutOne(cluster);
-            ClusterFolder folder = cluster.folder();
+            KvFolder folder = cluster.folder();
             for (Path lost : List.of(folder.storeDirectory(VICTIM.value()), folder.usigDirectory(VICTIM.value()))) {
                 if (Files.exists(lost)) {
                     LocalCluster.delete(lost);

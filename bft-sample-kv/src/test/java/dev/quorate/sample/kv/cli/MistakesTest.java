@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -118,9 +119,9 @@ class MistakesTest {
     void howMuchTheStoreHoldsIsReadAsEditorsSaveIt() throws IOException {
         Path file = folder.resolve("store.properties");
         Files.writeString(file, "\uFEFFmaxStoreMib = 3\r\n", StandardCharsets.UTF_16LE);
-        assertThat(new ClusterFolder(folder).storeBytes()).isEqualTo(3 << 20);
+        assertThat(new KvFolder(folder).storeBytes()).isEqualTo(3 << 20);
         Files.writeString(file, "maxStoreMib = many");
-        assertThatThrownBy(() -> new ClusterFolder(folder).storeBytes())
+        assertThatThrownBy(() -> new KvFolder(folder).storeBytes())
                 .isInstanceOf(CliException.class)
                 .hasMessageContainingAll("store.properties", "maxStoreMib=N");
     }
@@ -165,7 +166,7 @@ class MistakesTest {
     void aBusyPortIsAMistake() throws Exception {
         try (ServerSocket busy = Ports.listen()) {
             Path other = temporary.resolve("other");
-            ClusterFolder.create(other, dev.quorate.core.Protocol.PBFT, List.of(busy.getLocalPort()), 1);
+            KvFolder.create(other, dev.quorate.core.Protocol.PBFT, List.of(busy.getLocalPort()), 1);
             Cli.Ended ended = Cli.runProcess("replica", other.toString(), "0");
             assertThat(ended.exitCode()).isEqualTo(2);
             assertThat(ended.out())

@@ -3,6 +3,8 @@ package dev.quorate.sample.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.sample.kv.cli.shared.KvProgram;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +19,7 @@ class NoClusterTest {
 
     @BeforeEach
     void makeACluster() throws IOException {
-        ClusterFolder.create(folder, Protocol.PBFT, Ports.next(4), 2);
+        KvFolder.create(folder, Protocol.PBFT, Ports.next(4), 2);
     }
 
     @Test
@@ -26,7 +28,7 @@ class NoClusterTest {
         assertThat(ended.exitCode()).isEqualTo(1);
         assertThat(ended.err())
                 .isEqualToIgnoringNewLines("kv: no result within 0.5 s: too few replicas answer; what runs: "
-                        + Main.COMMAND + " status " + folder);
+                        + KvProgram.COMMAND + " status " + folder);
     }
 
     @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,7 +29,7 @@ class ProcessTest {
 
     @Test
     void aReplicaThatIsAskedToStopEndsWithExitCode0() throws Exception {
-        ClusterFolder.create(folder, Protocol.PBFT, Ports.next(4), 1);
+        KvFolder.create(folder, Protocol.PBFT, Ports.next(4), 1);
         Process replica = Cli.start("replica", folder.toString(), "0");
         readUntil(replica.inputReader(), line -> line.startsWith("replica 0 listens on 127.0.0.1:"));
         replica.destroy();
@@ -36,7 +38,7 @@ class ProcessTest {
 
     @Test
     void aReplicaEndsWithItsParent() throws Exception {
-        ClusterFolder.create(folder, Protocol.PBFT, Ports.next(4), 1);
+        KvFolder.create(folder, Protocol.PBFT, Ports.next(4), 1);
         Process replica = Cli.start("replica", folder.toString(), "0", "--until-end-of-input");
         readUntil(replica.inputReader(), line -> line.startsWith("replica 0 listens on "));
         replica.getOutputStream().close();

@@ -10,6 +10,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Ports;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -35,7 +36,7 @@ class ShellTest {
 
     @BeforeEach
     void startReplica() throws Exception {
-        ClusterFolder cluster = ClusterFolder.create(folder, Protocol.PBFT, Ports.next(1), 2);
+        KvFolder cluster = KvFolder.create(folder, Protocol.PBFT, Ports.next(1), 2);
         config = cluster.config();
         replica = Replica.builder()
                 .cluster(config)
@@ -81,7 +82,7 @@ class ShellTest {
         CommandLine parent = new CommandLine(new KvCommand()).setOut(new PrintWriter(out, true));
         String typed = "pu\tgreeting hello\rsca\tgre\t\r\u001bOA\rexit\r";
         ByteArrayOutputStream screen = new ByteArrayOutputStream();
-        try (KvClient kv = KvClient.connect(config, new ClusterFolder(folder).clientIdentity(config, 1));
+        try (KvClient kv = KvClient.connect(config, new KvFolder(folder).clientIdentity(config, 1));
                 Terminal terminal = new ExternalTerminal(
                         "test",
                         "xterm",

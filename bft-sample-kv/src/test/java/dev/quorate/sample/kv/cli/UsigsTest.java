@@ -9,6 +9,10 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
@@ -94,7 +98,7 @@ class UsigsTest {
         LocalCluster.Plan plan = LocalCluster.Plan.of(Protocol.MINBFT, 3, 1, ReplicaProcess.QUICK_START);
         try (LocalCluster cluster = LocalCluster.create(
                 "kv-test-", plan.with(UsigChoice.choices(Protocol.MINBFT, Optional.of(forgetful))))) {
-            ClusterFolder folder = cluster.folder();
+            KvFolder folder = cluster.folder();
             try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
                 cluster.start();
                 cluster.awaitReady(kv.bft());
@@ -119,13 +123,13 @@ class UsigsTest {
         LocalCluster.Plan plan = LocalCluster.Plan.of(Protocol.MINBFT, 3, 1, ReplicaProcess.QUICK_START);
         try (LocalCluster cluster = LocalCluster.create(
                 "kv-test-", plan.with(UsigChoice.choices(Protocol.MINBFT, Optional.of(isolated))))) {
-            ClusterFolder folder = cluster.folder();
+            KvFolder folder = cluster.folder();
             assertThat(Files.readString(folder.configFile())).contains("\nusig: \"isolated\"\n");
             for (int id = 0; id < 3; id++) {
                 usigs.add(serve(folder.usigDirectory(id)));
             }
             cluster.start();
-            ClusterConfig config = ClientOptions.withTimeout(cluster.config(), Patience.LIMIT);
+            ClusterConfig config = Connections.withTimeout(cluster.config(), Patience.LIMIT);
             try (KvClient kv = KvClient.connect(config, folder.clientIdentity(config, 0))) {
                 cluster.awaitReady(kv.bft());
                 write(kv, 0, 20);
@@ -179,7 +183,7 @@ class UsigsTest {
 
     private Path minbft(String name, Map<String, String> settings) throws IOException {
         Path folder = temporary.resolve(name);
-        ClusterFolder.create(
+        KvFolder.create(
                 folder,
                 UsigChoice.choices(Protocol.MINBFT, Optional.of(new UsigChoice(UsigChoice.DEFAULT, settings))),
                 Ports.next(3),

@@ -8,6 +8,9 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.VerifyCommand;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,7 +30,7 @@ class VerifyTest {
     @Test
     void itTellsSoundFromDamagedAndLostOnes() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("kv-test-", Protocol.PBFT, 4, 1, ReplicaProcess.QUICK_START)) {
-            ClusterFolder folder = cluster.folder();
+            KvFolder folder = cluster.folder();
             assertSays(verify(folder, 0), 0, "replica 0 was never started");
             cluster.start();
             try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
@@ -59,7 +62,7 @@ class VerifyTest {
 
     @Test
     void aLostStoreIsNotTakenForANewReplica() throws Exception {
-        ClusterFolder folder = ClusterFolder.create(temporary.resolve("cluster"), Protocol.PBFT, Ports.next(4), 1);
+        KvFolder folder = KvFolder.create(temporary.resolve("cluster"), Protocol.PBFT, Ports.next(4), 1);
         String forgotten = "does not remember what it sent before";
         assertThat(Cli.startAndStop(folder.path())).doesNotContain(forgotten);
         assertThat(Cli.startAndStop(folder.path()))
@@ -74,8 +77,8 @@ class VerifyTest {
 
     @Test
     void theStoreOfAnotherClusterIsRefusedInOneLine() throws Exception {
-        ClusterFolder folder = ClusterFolder.create(temporary.resolve("cluster"), Protocol.PBFT, Ports.next(4), 1);
-        ClusterFolder other = ClusterFolder.create(temporary.resolve("other"), Protocol.PBFT, Ports.next(4), 1);
+        KvFolder folder = KvFolder.create(temporary.resolve("cluster"), Protocol.PBFT, Ports.next(4), 1);
+        KvFolder other = KvFolder.create(temporary.resolve("other"), Protocol.PBFT, Ports.next(4), 1);
         Cli.startAndStop(other.path());
         Files.move(other.storeDirectory(0), folder.storeDirectory(0));
         Cli.Ended ended = Cli.runProcess("replica", folder.path().toString(), "0");
@@ -86,7 +89,7 @@ class VerifyTest {
                 .doesNotContain("\tat ");
     }
 
-    private static Cli.Ended verify(ClusterFolder folder, int id) {
+    private static Cli.Ended verify(KvFolder folder, int id) {
         return Cli.run("verify", folder.path().toString(), String.valueOf(id));
     }
 

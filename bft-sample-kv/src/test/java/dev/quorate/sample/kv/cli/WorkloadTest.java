@@ -13,6 +13,7 @@ import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvResult.Done;
 import dev.quorate.sample.kv.OperationFormat;
 import dev.quorate.sample.kv.ResultFormat;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ class WorkloadTest {
 
     @Test
     void aStoreThatForgetsIsFoundOut() throws Exception {
-        ClusterFolder cluster = ClusterFolder.create(folder, Protocol.PBFT, Ports.next(4), 2);
+        KvFolder cluster = KvFolder.create(folder, Protocol.PBFT, Ports.next(4), 2);
         List<Replica> replicas = new ArrayList<>();
         try {
             for (int id = 0; id < 4; id++) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.shared.Connections;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -53,7 +55,7 @@ final class Writers implements AutoCloseable {
     /** The same with other keys than earlier writers had. */
     static Writers start(LocalCluster cluster, int clients, String prefix) throws IOException {
         Writers writers = new Writers(clients, prefix);
-        ClusterConfig config = ClientOptions.withTimeout(cluster.config(), PATIENCE);
+        ClusterConfig config = Connections.withTimeout(cluster.config(), PATIENCE);
         for (int id = 0; id < clients; id++) {
             KvClient client = cluster.folder().connect(config, id);
             writers.clients.add(client);

@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli;
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
@@ -10,6 +11,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,12 +59,11 @@ class WrongAnswersTest {
     @Test
     void aReplicaThatLiesOnlyToClientsIsNamed() throws Exception {
         Path path = temporary.resolve("cluster");
-        ClusterFolder.create(path, Protocol.PBFT, Ports.next(4), 1);
+        KvFolder.create(path, Protocol.PBFT, Ports.next(4), 1);
         List<Replica> replicas = new ArrayList<>();
         try {
             for (int id = 0; id < 4; id++) {
-                replicas.add(new dev.quorate.core.ClusterFolder(path)
-                        .start(id, new Store(new KeyValueStore(), id == FAULTY)));
+                replicas.add(new ClusterFolder(path).start(id, new Store(new KeyValueStore(), id == FAULTY)));
             }
             eventually()
                     .until(() ->

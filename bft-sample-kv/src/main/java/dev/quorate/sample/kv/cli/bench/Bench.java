@@ -1,0 +1,113 @@
+package dev.quorate.sample.kv.cli.bench;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.operator.cli.Progress;
+import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Measurements of a cluster that runs.
+ *
+ * @param measured how long each run takes
+ * @param timeout how long a client waits for a result
+ * @param state what the store is filled with and written to; empty if requests leave it alone
+ */
+record Bench(
+        int requestBytes,
+        int replyBytes,
+        Duration warmup,
+        Duration measured,
+        int runs,
+        Duration timeout,
+        Optional<BenchState> state) {
+    private static final Duration SETTLING = Duration.ofSeconds(1);
+
+    /**
+     * Measures one load after the other. The heaviest comes first: one warm-up is enough then, and clients that are not
+     * needed any more can go.
+     *
+     * @param loads from the lightest to the heaviest
+     * @param replicas their processes; empty if they are not known
+     * @return the results in the order of the loads
+     */
+    List<BenchResult> run(
+            KvFolder folder,
+            ClusterConfig config,
+            List<ReplicaProcess> replicas,
+            List<BenchLoad> loads,
+            Progress progress)
+            throws IOException, InterruptedException {
+        Deque<BenchResult> results = new ArrayDeque<>();
+        List<KvClient> connected = new ArrayList<>();
+        try {
+            int most = loads.get(loads.size() - 1).clients();
+            Connections.open(most, folder, config, timeout, connected, progress);
+            if (state.isPresent()) {
+                state.get().fill(connected.get(0), timeout, progress);
+            }
+            BenchMeter meter = new BenchMeter(connected.get(0).bft(), replicas);
+            for (int i = loads.size() - 1; i >= 0; i--) {
+                BenchLoad load = loads.get(i);
+                while (connected.size() > load.clients()) {
+                    connected.remove(connected.size() - 1).close();
+                }
+                if (loads.size() > 1) {
+                    progress.say(load.name());
+                }
+                results.addFirst(measure(load, results.isEmpty() ? warmup : settling(), connected, meter, progress));
+            }
+            return List.copyOf(results);
+        } finally {
+            progress.end();
+            connected.forEach(KvClient::close);
+        }
+    }
+
+    private CompletableFuture<Void> send(KvClient client, Bytes padding) {
+        return state.isPresent() ? state.get().write(client, padding) : client.noop(padding, replyBytes);
+    }
+
+    /** What a warm cluster needs to get used to another load. */
+    private Duration settling() {
+        return warmup.compareTo(SETTLING) < 0 ? warmup : SETTLING;
+    }
+
+    private BenchResult measure(
+            BenchLoad load, Duration before, List<KvClient> clients, BenchMeter meter, Progress progress)
+            throws InterruptedException {
+        Bytes padding = Bytes.wrap(new byte[requestBytes]);
+        List<Supplier<CompletableFuture<Void>>> senders = clients.stream()
+                .<Supplier<CompletableFuture<Void>>>map(client -> () -> send(client, padding))
+                .toList();
+        try (BenchClock clock = new BenchClock()) {
+            BenchLoop loop = new BenchLoop(load, senders, clock, before, measured, runs);
+            CompletableFuture<Void> end = loop.start();
+            BenchSeconds seconds = new BenchSeconds(loop, clock, before, progress);
+            List<BenchMeter.Reading> readings = new ArrayList<>();
+            for (int run = 0; run <= runs; run++) {
+                seconds.watchUntil(before.plus(measured.multipliedBy(run)));
+                readings.add(meter.read(loop.answered()));
+            }
+            // The last requests end by themselves, with a result or with the client's timeout.
+            end.join();
+            List<BenchRun> outcomes = IntStream.range(0, runs)
+                    .mapToObj(run ->
+                            BenchMeter.Reading.between(readings.get(run), readings.get(run + 1), loop.latencies(run)))
+                    .toList();
+            return new BenchResult(load, outcomes, seconds.answered(), loop.failed(), loop.lastFailure());
+        }
+    }
+}

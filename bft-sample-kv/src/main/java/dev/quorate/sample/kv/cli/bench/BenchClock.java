@@ -1,0 +1,30 @@
+package dev.quorate.sample.kv.cli.bench;
+
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** This machine's time since it was made, for one load. */
+final class BenchClock implements BenchLoop.Clock, AutoCloseable {
+    private final long start = System.nanoTime();
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "bench-timer");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    @Override
+    public long nanos() {
+        return System.nanoTime() - start;
+    }
+
+    @Override
+    public void after(long nanos, Runnable task) {
+        ScheduledFuture<?> unused = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

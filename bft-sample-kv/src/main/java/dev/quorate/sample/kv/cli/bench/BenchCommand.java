@@ -1,0 +1,329 @@
+package dev.quorate.sample.kv.cli.bench;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder.Choices;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.DurabilityName;
+import dev.quorate.operator.cli.Progress;
+import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.Seconds;
+import dev.quorate.operator.cli.SignaturesName;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvLimits;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kv bench}. */
+@Command(
+        name = "bench",
+        description = {
+            "Measure throughput and latency. Each client has a key and connections of its own, and sends its next"
+                    + " request when it has the result of the last one; --pipeline and --rate change that.",
+            "Requests are ordered, signed and answered like any other, but without --state the store does nothing for"
+                    + " them: --request "
+                    + "bytes are ignored, --reply bytes of zeros come back (the store's format adds 9 and 5 bytes).",
+            "All clients are in one process; it and replicas on the same machine compete for its cores."
+        })
+public final class BenchCommand implements Callable<Integer> {
+    private static final int MAX_RUNS = 100;
+    private static final int MAX_REPLICAS = 40;
+
+    @Spec
+    private CommandSpec spec;
+
+    @ArgGroup(multiplicity = "1")
+    private Target target;
+
+    /** Exactly one of these. */
+    static final class Target {
+        @Parameters(paramLabel = "DIR", description = "Measure the running cluster that 'kv init' made here.")
+        private Path path;
+
+        @Option(
+                names = "--local",
+                required = true,
+                description = "Measure replicas started for this, here: four, or three with minbft.")
+        private boolean local;
+    }
+
+    @Option(
+            names = "--protocol",
+            paramLabel = "NAME",
+            converter = ProtocolName.class,
+            description = "With --local. " + ProtocolName.DESCRIPTION)
+    private Protocol protocol;
+
+    @Option(
+            names = "--counter",
+            paramLabel = "MODE",
+            description =
+                    "With --local --protocol minbft: log (default with --durability sync), synced, where each message"
+                            + " of a replica waits for a file of its own, or volatile (default otherwise), which is safe"
+                            + " where no replica is started again.")
+    private String counter;
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "With --local. How many (default: as many as tolerate one faulty replica).")
+    private Integer replicas;
+
+    @Option(names = "--signatures", paramLabel = "NAME", description = "With --local. " + SignaturesName.DESCRIPTION)
+    private String signatures;
+
+    @Option(
+            names = "--durability",
+            paramLabel = "MODE",
+            converter = DurabilityName.class,
+            description = "With --local. " + DurabilityName.DESCRIPTION)
+    private Durability durability;
+
+    @Mixin
+    private BenchLoadOptions load;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            defaultValue = "10",
+            converter = Seconds.class,
+            description = "How long to measure (default: ${DEFAULT-VALUE}).")
+    private Duration measured;
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "S",
+            defaultValue = "5",
+            converter = Seconds.class,
+            description =
+                    "How long to run before that (default: ${DEFAULT-VALUE}). A cluster that has just been started "
+                            + "takes a minute to get as fast as it can be.")
+    private Duration warmup;
+
+    @Option(
+            names = "--runs",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Measure N times, one after the other, and show medians and ranges (default: "
+                    + "${DEFAULT-VALUE}).")
+    private int runs;
+
+    @Option(
+            names = "--request",
+            paramLabel = "B",
+            defaultValue = "0",
+            description = "Bytes in a request (default: ${DEFAULT-VALUE}).")
+    private int requestBytes;
+
+    @Option(
+            names = "--reply",
+            paramLabel = "B",
+            defaultValue = "0",
+            description = "Bytes in a reply (default: ${DEFAULT-VALUE}).")
+    private int replyBytes;
+
+    @Option(
+            names = "--state",
+            paramLabel = "MIB",
+            description =
+                    "With --local. Fill the store with this many MiB first, and have each request put its --request"
+                            + " bytes at a random place in it. Each replica needs a heap of three times the state.")
+    private Integer stateMib;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "10",
+            converter = Seconds.class,
+            description = "How long a client waits for a result (default: ${DEFAULT-VALUE}).")
+    private Duration timeout;
+
+    @Option(
+            names = "--ramp",
+            description = "Show the throughput of each second from the start: how a fresh cluster gets going.")
+    private boolean ramp;
+
+    @Option(
+            names = "--plot",
+            paramLabel = "FILE.svg",
+            description = "Draw latency against throughput for a list of loads, such as --clients 1,4,16,64,256.")
+    private Path plot;
+
+    @Option(names = "--json", description = "Print a JSON object for each load, on a line of its own.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws Exception {
+        BenchLoadOptions.requireRange("--runs", runs, 1, MAX_RUNS);
+        BenchLoadOptions.requireRange("--request", requestBytes, 0, KvLimits.MAX_VALUE_BYTES);
+        BenchLoadOptions.requireRange("--reply", replyBytes, 0, KvLimits.MAX_VALUE_BYTES);
+        if (measured.isZero()) {
+            throw CliException.mistake("--seconds has to be more than 0");
+        }
+        if (stateMib != null) {
+            requireStateOptions();
+        }
+        Protocol chosen = protocol == null ? Protocol.PBFT : protocol;
+        if (counter != null && (!target.local || chosen != Protocol.MINBFT)) {
+            throw new ParameterException(spec.commandLine(), "--counter goes with --local --protocol minbft");
+        }
+        if (!target.local) {
+            if (protocol != null) {
+                throw new ParameterException(spec.commandLine(), "--protocol goes with --local; DIR has its own");
+            }
+            if (replicas != null || signatures != null) {
+                throw new ParameterException(
+                        spec.commandLine(), "--replicas and --signatures go with --local; DIR has its own");
+            }
+            if (durability != null) {
+                throw new ParameterException(
+                        spec.commandLine(), "--durability goes with --local; replicas that run have their own");
+            }
+            return measureRunning(new KvFolder(target.path));
+        }
+        return measureLocal(chosen, durability == null ? Durability.SYNC : durability);
+    }
+
+    private void requireStateOptions() {
+        BenchLoadOptions.requireRange("--state", stateMib, 1, BenchState.MAX_MIB);
+        if (!target.local) {
+            throw CliException.mistake("--state goes with --local, because it would write into the store of DIR");
+        }
+        if (replyBytes > 0 || requestBytes > BenchState.MAX_WRITE_BYTES) {
+            throw CliException.mistake(
+                    "--state goes with a --request of up to " + BenchState.MAX_WRITE_BYTES + " bytes, and no --reply");
+        }
+    }
+
+    private Optional<UsigChoice> usig(Protocol chosen, Durability mode) {
+        if (chosen != Protocol.MINBFT) {
+            return Optional.empty();
+        }
+        String usual = mode == Durability.SYNC ? "log" : "volatile";
+        return UsigChoice.of(chosen, null, counter == null ? usual : counter);
+    }
+
+    private int measureRunning(KvFolder folder) throws IOException, InterruptedException {
+        ClusterConfig config = folder.config();
+        List<BenchLoad> loads = loads(config.limits());
+        Connections.requireClients(folder, config, mostClients(loads));
+        return measure(folder, config, Optional.empty(), List.of(), loads);
+    }
+
+    private int measureLocal(Protocol chosen, Durability mode) throws IOException, InterruptedException {
+        List<BenchLoad> loads = loads(Limits.defaults());
+        int number = replicas == null ? ProtocolName.smallestCluster(chosen) : replicas;
+        BenchLoadOptions.requireRange("--replicas", number, 1, MAX_REPLICAS);
+        Choices choices = UsigChoice.choices(chosen, usig(chosen, mode))
+                .withSignatures(signatures == null ? SignatureScheme.DEFAULT : SignaturesName.require(signatures));
+        LocalCluster.Plan plan = LocalCluster.Plan.of(chosen, number, mostClients(loads), ReplicaProcess.FULL_SPEED)
+                .with(mode)
+                .with(choices);
+        try (LocalCluster cluster = LocalCluster.create("kv-bench-", plan)) {
+            return measureLocal(cluster, mode, loads);
+        }
+    }
+
+    private int measureLocal(LocalCluster cluster, Durability mode, List<BenchLoad> loads)
+            throws IOException, InterruptedException {
+        try {
+            KvFolder folder = cluster.folder();
+            if (stateMib != null) {
+                folder.setStoreMib(KvFolder.MAX_STORE_MIB);
+            }
+            cluster.start();
+            try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
+                cluster.awaitReady(kv.bft());
+            }
+            return measure(folder, cluster.config(), Optional.of(mode), cluster.all(), loads);
+        } catch (CliException e) {
+            throw CliException.failure(e.getMessage() + " (the replicas' logs are in " + cluster.keepFolder() + ")", e);
+        }
+    }
+
+    private List<BenchLoad> loads(Limits limits) {
+        List<BenchLoad> loads = load.loads(limits);
+        if (ramp && loads.size() > 1) {
+            throw CliException.mistake("--ramp goes with one load, because only the first one meets a fresh cluster");
+        }
+        if (plot != null && loads.size() == 1) {
+            throw CliException.mistake("--plot draws a curve: give a list of loads, such as --clients 1,4,16,64,256");
+        }
+        if (plot != null && !Files.isDirectory(plot.toAbsolutePath().getParent())) {
+            throw CliException.mistake("there is no folder for --plot " + plot);
+        }
+        return loads;
+    }
+
+    private static int mostClients(List<BenchLoad> loads) {
+        return loads.get(loads.size() - 1).clients();
+    }
+
+    private int measure(
+            KvFolder folder,
+            ClusterConfig config,
+            Optional<Durability> mode,
+            List<ReplicaProcess> replicas,
+            List<BenchLoad> loads)
+            throws IOException, InterruptedException {
+        PrintWriter err = spec.commandLine().getErr();
+        Bench bench = new Bench(
+                requestBytes,
+                replyBytes,
+                warmup,
+                measured,
+                runs,
+                timeout,
+                Optional.ofNullable(stateMib).map(BenchState::new));
+        List<BenchResult> results = bench.run(folder, config, replicas, loads, new Progress(spec));
+        BenchReport report = new BenchReport(config, mode, bench);
+        print(results, report);
+        if (plot != null) {
+            Files.writeString(plot, BenchPlot.draw(report.subject(), report.manner(loads.get(0)), results));
+        }
+        results.forEach(result -> result.warning().ifPresent(warning -> err.println("kv: " + warning)));
+        for (BenchResult result : results) {
+            if (result.failed() > 0) {
+                throw CliException.failure(result.failed() + " requests failed; the last: "
+                        + result.lastFailure().getMessage());
+            }
+        }
+        return 0;
+    }
+
+    private void print(List<BenchResult> results, BenchReport report) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            results.forEach(result -> out.println(BenchJson.of(report, result)));
+        } else if (results.size() > 1) {
+            report.print(results, out);
+        } else {
+            report.print(results.get(0), out);
+            if (ramp) {
+                BenchReport.printSeconds(results.get(0), out);
+            }
+        }
+    }
+}

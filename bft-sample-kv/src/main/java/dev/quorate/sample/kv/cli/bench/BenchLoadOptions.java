@@ -1,0 +1,75 @@
+package dev.quorate.sample.kv.cli.bench;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.operator.cli.CliException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** What {@code kv bench} has clients do. */
+public final class BenchLoadOptions {
+    private static final int MAX_CLIENTS = 10_000;
+    private static final int MAX_RATE = 1_000_000;
+
+    @Option(
+            names = "--clients",
+            paramLabel = "C",
+            split = ",",
+            defaultValue = "16",
+            description = "How many clients (default: ${DEFAULT-VALUE}). A list measures one after the other: 1,16,64.")
+    private List<Integer> clients;
+
+    @Option(
+            names = "--pipeline",
+            paramLabel = "K",
+            description =
+                    "How many requests each client has under way (default: 1). Many are what a gateway has, which "
+                            + "speaks for its users.")
+    private Integer pipeline;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "R",
+            split = ",",
+            description =
+                    "Send R requests a second, all clients together, whether or not earlier ones have their results. "
+                            + "Latency counts from the moment at which a request was due. A list measures one after the other.")
+    private List<Integer> rates = List.of();
+
+    /** What was asked for, from the lightest load to the heaviest, on a cluster with these limits. */
+    List<BenchLoad> loads(Limits limits) {
+        int mostUnderWay = limits.get(Limit.REQUESTS_PER_SESSION);
+        clients.forEach(some -> requireRange("--clients", some, 1, MAX_CLIENTS));
+        rates.forEach(rate -> requireRange("--rate", rate, 1, MAX_RATE));
+        if (pipeline != null) {
+            requireRange("--pipeline", pipeline, 1, mostUnderWay);
+        }
+        if (rates.isEmpty()) {
+            int underWay = pipeline == null ? 1 : pipeline;
+            return sorted(clients.stream().map(some -> new BenchLoad(some, underWay, OptionalInt.empty())));
+        }
+        if (pipeline != null) {
+            throw CliException.mistake("--pipeline does not go with --rate, which says when requests are sent");
+        }
+        if (clients.size() > 1) {
+            throw CliException.mistake("give a list to --clients or to --rate, not to both");
+        }
+        return sorted(rates.stream().map(rate -> new BenchLoad(clients.get(0), mostUnderWay, OptionalInt.of(rate))));
+    }
+
+    private static List<BenchLoad> sorted(Stream<BenchLoad> loads) {
+        return loads.distinct()
+                .sorted(Comparator.comparingInt(BenchLoad::clients)
+                        .thenComparingInt(load -> load.rate().orElse(0)))
+                .toList();
+    }
+
+    public static void requireRange(String option, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw CliException.mistake(option + " is " + value + ", but has to be from " + min + " to " + max);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package dev.quorate.sample.kv.cli.bench;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.local.ReplicaTraffic;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Reads what a cluster and this process have done and used up so far. What cannot be told is not a number ({@link
+ * Double#NaN}).
+ */
+final class BenchMeter {
+    private final BftClient client;
+    private final List<ReplicaProcess> replicas;
+    /** This process, and then the replicas if they are known. */
+    private final List<ProcessHandle> processes;
+
+    /**
+     * @param client for asking the replicas
+     * @param replicas their processes; empty if they are not known
+     */
+    BenchMeter(BftClient client, List<ReplicaProcess> replicas) {
+        this.client = client;
+        this.replicas = replicas;
+        this.processes = Stream.concat(
+                        Stream.of(ProcessHandle.current()), replicas.stream().map(ReplicaProcess::handle))
+                .toList();
+    }
+
+    /**
+     * One look at the meter.
+     *
+     * @param answered how many requests had a result
+     * @param position up to where the replicas have executed; they are asked meanwhile
+     * @param cpuMicros of each process, since its start
+     * @param traffic of all replicas together, since their start
+     */
+    record Reading(
+            long nanos,
+            long answered,
+            CompletableFuture<Double> position,
+            List<Double> cpuMicros,
+            Optional<ReplicaTraffic> traffic) {
+        /** What happened between two readings. */
+        static BenchRun between(Reading first, Reading last, Histogram latencies) {
+            long requests = last.answered - first.answered;
+            double positions = last.position.join() - first.position.join();
+            List<Double> cpu = IntStream.range(0, first.cpuMicros.size())
+                    .mapToObj(i -> (last.cpuMicros.get(i) - first.cpuMicros.get(i)) / requests)
+                    .toList();
+            return new BenchRun(
+                    requests,
+                    requests / ((last.nanos - first.nanos) / 1e9),
+                    latencies,
+                    requests / positions,
+                    cpu.get(0),
+                    cpu.subList(1, cpu.size()),
+                    last.traffic.flatMap(until -> first.traffic.map(until::minus)));
+        }
+    }
+
+    Reading read(long answered) throws InterruptedException {
+        long now = System.nanoTime();
+        List<Double> cpuMicros = processes.stream().map(BenchMeter::cpuMicros).toList();
+        return new Reading(now, answered, position(), cpuMicros, traffic());
+    }
+
+    private static double cpuMicros(ProcessHandle process) {
+        return process.info()
+                .totalCpuDuration()
+                .map(Duration::toNanos)
+                .map(nanos -> nanos / 1e3)
+                .orElse(Double.NaN);
+    }
+
+    /** What the replica in the middle says: whether some are behind or lie makes no difference. */
+    private CompletableFuture<Double> position() {
+        Collection<CompletableFuture<ReplicaStatus>> asked = client.inspect().values();
+        List<CompletableFuture<Double>> answers = asked.stream()
+                .map(answer -> answer.handle((status, failure) ->
+                        failure == null ? (double) status.executed().value() : Double.NaN))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+                .thenApply(all -> {
+                    double[] known = answers.stream()
+                            .mapToDouble(CompletableFuture::join)
+                            .filter(position -> !Double.isNaN(position))
+                            .toArray();
+                    return Spread.of(known).median();
+                });
+    }
+
+    private Optional<ReplicaTraffic> traffic() throws InterruptedException {
+        ReplicaTraffic sum = ReplicaTraffic.NONE;
+        for (ReplicaProcess replica : replicas) {
+            Optional<ReplicaTraffic> one = replica.traffic();
+            if (one.isEmpty()) {
+                return one;
+            }
+            sum = sum.plus(one.get());
+        }
+        return replicas.isEmpty() ? Optional.empty() : Optional.of(sum);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.quorate.sample.kv.cli.bench;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * How a cluster did under a load.
+ *
+ * @param perSecond how many requests had a result in each second from the start of the load
+ * @param failed requests that ended without a result, at any time
+ * @param lastFailure why the last of them did; null if there was none
+ */
+record BenchResult(BenchLoad load, List<BenchRun> runs, List<Long> perSecond, long failed, Throwable lastFailure) {
+    /** What is answered of a rate that is kept: nearly all, but for those under way at the start and at the end. */
+    private static final double KEPT = 0.95;
+
+    /** One of the figures, over all runs. */
+    Spread spread(ToDoubleFunction<BenchRun> figure) {
+        return Spread.of(runs.stream().mapToDouble(figure).toArray());
+    }
+
+    double median(ToDoubleFunction<BenchRun> figure) {
+        return spread(figure).median();
+    }
+
+    /** Why the figures do not mean what they seem to, if that is so. */
+    Optional<String> warning() {
+        double reached = median(BenchRun::requestsPerSecond);
+        if (load.rate().isEmpty() || reached >= KEPT * load.rate().getAsInt()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the rate of " + load.name() + " was not reached, but " + Spread.digits(reached)
+                        + ": requests wait longer and longer, and their latencies say only how long that went on. Lower --rate");
+    }
+}

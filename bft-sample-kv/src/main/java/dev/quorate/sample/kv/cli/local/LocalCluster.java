@@ -1,0 +1,208 @@
+package dev.quorate.sample.kv.cli.local;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterFolder.Choices;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Seconds;
+import dev.quorate.operator.cli.StatusProbe;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+
+/**
+ * A cluster on this machine: keys in a temporary folder, each replica a process of its own, all gone after {@link
+ * #close} or when this process is interrupted.
+ */
+public final class LocalCluster implements AutoCloseable {
+    /** What a cluster is to be like. */
+    public record Plan(Choices choices, int replicas, int clients, List<String> javaOptions, Durability durability) {
+        /** With everything else as it is if nobody says otherwise. */
+        public static Plan of(Protocol protocol, int replicas, int clients, List<String> javaOptions) {
+            Choices usual = UsigChoice.choices(protocol, UsigChoice.defaultFor(protocol));
+            return new Plan(usual, replicas, clients, javaOptions, Durability.SYNC);
+        }
+
+        public Plan with(Choices others) {
+            return new Plan(others, replicas, clients, javaOptions, durability);
+        }
+
+        public Plan with(Limits others) {
+            return with(choices.withLimits(others));
+        }
+
+        public Plan with(Durability other) {
+            return new Plan(choices, replicas, clients, javaOptions, other);
+        }
+    }
+
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration ROUND = Duration.ofMillis(500);
+
+    private final KvFolder folder;
+    private final ClusterConfig config;
+    private final Plan plan;
+    private final Thread interrupted = new Thread(this::end, "end-local-cluster");
+    /** Guarded by itself, as the thread above may come at any time. */
+    private final SortedMap<ReplicaId, ReplicaProcess> replicas = new TreeMap<>();
+
+    private volatile boolean ending;
+    private volatile boolean keepFolder;
+    private boolean closed;
+
+    private LocalCluster(KvFolder folder, ClusterConfig config, Plan plan) {
+        this.folder = folder;
+        this.config = config;
+        this.plan = plan;
+    }
+
+    /** Makes the keys and the configuration, in a folder whose name begins with {@code prefix}; starts nothing yet. */
+    public static LocalCluster create(
+            String prefix, Protocol protocol, int replicas, int clients, List<String> javaOptions) throws IOException {
+        return create(prefix, Plan.of(protocol, replicas, clients, javaOptions));
+    }
+
+    /** The same according to a plan. */
+    public static LocalCluster create(String prefix, Plan plan) throws IOException {
+        Path path = Files.createTempDirectory(prefix);
+        KvFolder folder = KvFolder.create(path, plan.choices, FreePorts.find(plan.replicas), plan.clients);
+        LocalCluster cluster = new LocalCluster(folder, folder.config(), plan);
+        Runtime.getRuntime().addShutdownHook(cluster.interrupted);
+        return cluster;
+    }
+
+    public KvFolder folder() {
+        return folder;
+    }
+
+    public ClusterConfig config() {
+        return config;
+    }
+
+    /** Starts all replicas; returns without waiting for them. */
+    public void start() throws IOException {
+        for (ReplicaInfo replica : config.replicas()) {
+            start(replica.id());
+        }
+    }
+
+    /** Starts a replica that does not run, perhaps anew; returns without waiting for it. */
+    public void start(ReplicaId id) throws IOException {
+        start(id, folder);
+    }
+
+    /** The same from a folder of its own. */
+    public void start(ReplicaId id, KvFolder own) throws IOException {
+        ReplicaProcess replica = ReplicaProcess.start(
+                plan.javaOptions, own, id, plan.durability, folder.path().resolve("replica-" + id.value() + ".log"));
+        synchronized (replicas) {
+            replicas.put(id, replica);
+        }
+    }
+
+    public ReplicaProcess replica(ReplicaId id) {
+        synchronized (replicas) {
+            return replicas.get(id);
+        }
+    }
+
+    /** In the order of their ids. */
+    public List<ReplicaProcess> all() {
+        synchronized (replicas) {
+            return List.copyOf(replicas.values());
+        }
+    }
+
+    /** Waits until every replica says that it is connected to every other one; returns what they said. */
+    public SortedMap<ReplicaId, ReplicaStatus> awaitReady(BftClient client) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+        while (true) {
+            for (ReplicaProcess replica : all()) {
+                replica.requireAlive();
+            }
+            SortedMap<ReplicaId, ReplicaStatus> answers = StatusProbe.ask(client, ROUND);
+            boolean connected = answers.values().stream()
+                    .allMatch(status -> status.connectedReplicas().size() == config.n() - 1);
+            if (connected && answers.size() == config.n()) {
+                return answers;
+            }
+            if (System.nanoTime() - deadline >= 0) {
+                throw CliException.failure("the replicas are not all connected to each other after "
+                        + Seconds.show(START_TIMEOUT) + ": " + answers.size() + " of " + config.n() + " answer");
+            }
+        }
+    }
+
+    /**
+     * Leaves the folder, with the replicas' logs, where it is: for finding out what went wrong. Does not return if this
+     * process is being interrupted: then the replicas are too, and that is nothing to find out about.
+     */
+    public Path keepFolder() throws InterruptedException {
+        if (ending) {
+            new CountDownLatch(1).await();
+        }
+        keepFolder = true;
+        return folder.path();
+    }
+
+    /** Kills the replicas and removes the folder; more calls do nothing. */
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        try {
+            Runtime.getRuntime().removeShutdownHook(interrupted);
+        } catch (IllegalStateException e) {
+            // This process is ending, and the hook does it.
+            return;
+        }
+        remove();
+    }
+
+    private void end() {
+        ending = true;
+        remove();
+    }
+
+    private void remove() {
+        all().forEach(ReplicaProcess::kill);
+        try {
+            for (ReplicaProcess replica : all()) {
+                replica.awaitEnd();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (!keepFolder) {
+            delete(folder.path());
+        }
+    }
+
+    public static void delete(Path folder) {
+        try (Stream<Path> contents = Files.walk(folder)) {
+            for (Path path : contents.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(path);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package dev.quorate.sample.kv.cli.local;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.DurabilityName;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A replica in a process of its own, which ends when this process ends, however that may be. */
+public final class ReplicaProcess {
+    /** Named, not referenced: the commands depend on this package, not the reverse. */
+    private static final String MAIN = "dev.quorate.sample.kv.cli.Main";
+
+    private static final long KILL_SECONDS = 10;
+    private static final long ANSWER_MILLIS = 5_000;
+    private static final long POLL_MILLIS = 5;
+
+    /** Java options for replicas that should start quickly. */
+    public static final List<String> QUICK_START = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    /**
+     * Java options for replicas that should be fast in the long run. Java's own limits for inlining make the optimising compiler
+     * work for a minute; with these it is done after 20 s, and its code is as fast. The {@code kv} script has them, too.
+     */
+    public static final List<String> FULL_SPEED =
+            List.of("-XX:MaxInlineLevel=4", "-XX:InlineSmallCode=500", "-XX:FreqInlineSize=80");
+
+    /** Java options that native signatures need, as in the {@code kv} script. */
+    private static final List<String> NATIVE = List.of(
+            "--enable-native-access=ALL-UNNAMED",
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:GCLockerRetryAllocationCount=1000");
+
+    /** The archive of classes that this process was started with, if any. */
+    private static final List<String> ARCHIVE = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(option -> option.startsWith("-XX:SharedArchiveFile=") || option.startsWith("-Xlog:"))
+            .toList();
+
+    private final ReplicaId id;
+    private final Path log;
+    private final Process process;
+
+    private ReplicaProcess(ReplicaId id, Path log, Process process) {
+        this.id = id;
+        this.log = log;
+        this.process = process;
+    }
+
+    /** Starts {@code kv replica} with the Java and the class path of this process; its output goes to {@code log}. */
+    static ReplicaProcess start(
+            List<String> javaOptions, KvFolder folder, ReplicaId id, Durability durability, Path log)
+            throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(javaOptions);
+        command.addAll(NATIVE);
+        command.addAll(ARCHIVE);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
+        command.addAll(
+                List.of("replica", folder.path().toString(), String.valueOf(id.value()), "--until-end-of-input"));
+        command.addAll(List.of("--durability", DurabilityName.nameOf(durability)));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
+        return new ReplicaProcess(id, log, process);
+    }
+
+    public long pid() {
+        return process.pid();
+    }
+
+    public ProcessHandle handle() {
+        return process.toHandle();
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Only once it has ended. */
+    public int exitCode() {
+        return process.exitValue();
+    }
+
+    /** What it has received and sent since its start; empty if it does not answer. */
+    public Optional<ReplicaTraffic> traffic() throws InterruptedException {
+        try {
+            int before = answers().size();
+            process.outputWriter().append('\n').flush();
+            for (long waited = 0; waited < ANSWER_MILLIS; waited += POLL_MILLIS) {
+                Thread.sleep(POLL_MILLIS);
+                List<ReplicaTraffic> answers = answers();
+                if (answers.size() > before) {
+                    return Optional.of(answers.get(before));
+                }
+            }
+        } catch (IOException e) {
+            // It has ended.
+        }
+        return Optional.empty();
+    }
+
+    private List<ReplicaTraffic> answers() throws IOException {
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.flatMap(line -> ReplicaTraffic.parse(line).stream()).toList();
+        }
+    }
+
+    /** Throws, with the reason if the log has one, if the process has ended by itself. */
+    public void requireAlive() throws IOException {
+        if (isAlive()) {
+            return;
+        }
+        List<String> lines = Files.readAllLines(log);
+        String last = lines.isEmpty() ? "" : ": " + lines.get(lines.size() - 1);
+        throw CliException.failure(id + " has ended with exit code " + exitCode() + last);
+    }
+
+    /** Kills it at once (SIGKILL), without a chance to say goodbye. */
+    public void kill() {
+        process.destroyForcibly();
+    }
+
+    /** Stops it where it is, or has it go on: its connections stay open meanwhile, and say nothing. */
+    public void pause(boolean isPaused) throws IOException {
+        new ProcessBuilder("kill", isPaused ? "-STOP" : "-CONT", String.valueOf(pid())).start();
+    }
+
+    /** Waits until it has ended, after {@link #kill}. */
+    public void awaitEnd() throws InterruptedException {
+        process.waitFor(KILL_SECONDS, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,96 @@
+package dev.quorate.sample.kv.cli.local;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/** Passes connections on to a port of this machine, for as long as it may. Thread-safe. */
+final class Wire implements Closeable {
+    private static final int BACKLOG = 16;
+
+    private final int target;
+    private final BooleanSupplier isWhole;
+    private final ServerSocket server = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+
+    /** @param isWhole whether connections may exist now; {@link #check} tells that this has changed */
+    Wire(int target, BooleanSupplier isWhole) throws IOException {
+        this.target = target;
+        this.isWhole = isWhole;
+        start(this::accept);
+    }
+
+    int port() {
+        return server.getLocalPort();
+    }
+
+    /** Closes all connections if there may be none. */
+    void check() {
+        if (!isWhole.getAsBoolean()) {
+            sockets.forEach(Wire::closeQuietly);
+        }
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket near = server.accept();
+                start(() -> connect(near));
+            }
+        } catch (IOException e) {
+            // Closed.
+        }
+    }
+
+    private void connect(Socket near) {
+        try (near;
+                Socket far = new Socket(InetAddress.getLoopbackAddress(), target)) {
+            near.setTcpNoDelay(true);
+            far.setTcpNoDelay(true);
+            sockets.add(near);
+            sockets.add(far);
+            check(); // Perhaps it was cut before they were known.
+            start(() -> copy(far, near));
+            copy(near, far);
+        } catch (IOException e) {
+            // The replica does not run, or the connection was closed: both ends notice.
+        } finally {
+            sockets.removeIf(Socket::isClosed);
+        }
+    }
+
+    /** Until one of them is closed; then both are. */
+    private static void copy(Socket from, Socket to) {
+        try (from;
+                to) {
+            from.getInputStream().transferTo(to.getOutputStream());
+        } catch (IOException e) {
+            // One of the ends has closed.
+        }
+    }
+
+    private static void start(Runnable task) {
+        Thread thread = new Thread(task, "wire");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void closeQuietly(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            // It is of no use any more either way.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        sockets.forEach(Wire::closeQuietly);
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * A cluster on this machine, with each replica in a process of its own.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.sample.kv.cli.local;

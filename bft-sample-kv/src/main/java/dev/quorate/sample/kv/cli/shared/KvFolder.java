@@ -1,0 +1,144 @@
+package dev.quorate.sample.kv.cli.shared;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ClusterFolder.Choices;
+import dev.quorate.core.Identity;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaFiles;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.TextFiles;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvLimits;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+
+/**
+ * A folder with what a cluster needs: its configuration and everybody's keys.
+ *
+ * <p>That one folder holds the keys of all is for trying things on one machine. On several, each gets {@code
+ * cluster.yaml}, {@code store.properties} if it is there, its own key, the file that says that it was never started, and
+ * for MinBFT its own USIG.
+ */
+public record KvFolder(Path path) {
+    public static final String HOST = "127.0.0.1";
+    /** The largest store that a state can be of, in MiB. */
+    public static final int MAX_STORE_MIB = 2048;
+
+    public static final String STORE_FILE = "store.properties";
+    private static final int MAX_STORE_FILE_BYTES = 1 << 16;
+    private static final String STORE_KEY = "maxStoreMib";
+
+    /** Makes keys and a configuration; {@code ports} are those of the replicas, in the order of their ids. */
+    public static KvFolder create(Path path, Protocol protocol, List<Integer> ports, int clients) throws IOException {
+        return create(path, UsigChoice.choices(protocol, UsigChoice.defaultFor(protocol)), ports, clients);
+    }
+
+    /** The same for a cluster that differs from the usual one. */
+    public static KvFolder create(Path path, Choices choices, List<Integer> ports, int clients) throws IOException {
+        List<String> addresses = ports.stream().map(port -> HOST + ":" + port).toList();
+        return new KvFolder(
+                ClusterFolder.create(path, choices, addresses, clients).path());
+    }
+
+    private ClusterFolder files() {
+        return new ClusterFolder(path);
+    }
+
+    /** Keeps the folder up to date for a replica while the cluster changes. */
+    public ReplicaFiles files(int id) {
+        return files().files(id);
+    }
+
+    public Path configFile() {
+        return files().configFile();
+    }
+
+    /** Says how much the store holds; there only if that is not the default. */
+    private Path storeFile() {
+        return path.resolve(STORE_FILE);
+    }
+
+    /** Has the store of a cluster that has not started yet hold so much. */
+    public void setStoreMib(int mib) throws IOException {
+        Files.writeString(storeFile(), STORE_KEY + "=" + mib + System.lineSeparator());
+    }
+
+    /** What the store holds at most, in bytes. */
+    public long storeBytes() throws IOException {
+        if (!PrivateFiles.exists(storeFile())) {
+            return KvLimits.DEFAULT_STORE_BYTES;
+        }
+        Properties properties = new Properties();
+        try {
+            properties.load(new StringReader(TextFiles.read(storeFile(), MAX_STORE_FILE_BYTES)));
+            int mib = Integer.parseInt(properties.getProperty(STORE_KEY, "").strip());
+            if (mib >= 1 && mib <= MAX_STORE_MIB) {
+                return (long) mib << 20;
+            }
+        } catch (IllegalArgumentException e) {
+            throw unusable(e);
+        }
+        throw unusable(null);
+    }
+
+    private CliException unusable(Exception cause) {
+        return CliException.mistake(
+                storeFile() + " has to say " + STORE_KEY + "=N, with N from 1 to " + MAX_STORE_MIB, cause);
+    }
+
+    public Path replicaKey(int id) {
+        return files().replicaKey(id);
+    }
+
+    /** Where a replica's USIG is; there only if the protocol has USIGs. */
+    public Path usigDirectory(int id) {
+        return files().usigDirectory(id);
+    }
+
+    /** Where a replica keeps what it must not forget. */
+    public Path storeDirectory(int id) {
+        return files().storeDirectory(id);
+    }
+
+    /** A file that is there until a replica has been started for the first time. */
+    public Path firstStart(int id) {
+        return files().firstStart(id);
+    }
+
+    Path clientKey(int id) {
+        return files().clientKey(id);
+    }
+
+    /** The cluster's configuration, which has room for the store's operations. */
+    public ClusterConfig config() throws IOException {
+        return KvProgram.INSTANCE.config(path);
+    }
+
+    /** Throws if the cluster has no such replica. */
+    void requireReplica(ClusterConfig config, int id) {
+        ClusterFolder.replica(config, id);
+    }
+
+    /** The key of that replica; it is an error if the file holds the key of another one. */
+    public Identity replicaIdentity(ClusterConfig config, int id) throws IOException {
+        requireReplica(config, id);
+        return files().replicaIdentity(config, id);
+    }
+
+    /** The key of that client; it is an error if the file holds the key of another one. */
+    public Identity clientIdentity(ClusterConfig config, int id) throws IOException {
+        return files().clientIdentity(config, id);
+    }
+
+    /** A client that goes on if it is given another key. */
+    public KvClient connect(ClusterConfig config, int id) throws IOException {
+        return new KvClient(files().connect(config, id));
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * What several commands need: the folder of a cluster, and clients that connect to it.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.sample.kv.cli.shared;

@@ -1,0 +1,150 @@
+package dev.quorate.sample.kv.cli.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Test;
+
+/** Loads on a cluster that answers when the test says so, on virtual time. */
+class BenchLoopTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final VirtualTime time = new VirtualTime();
+    private int underWay;
+    private int mostUnderWay;
+
+    private static final class VirtualTime implements BenchLoop.Clock {
+        private record Task(long at, Runnable what) {}
+
+        private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::at));
+        private long now;
+
+        @Override
+        public long nanos() {
+            return now;
+        }
+
+        @Override
+        public void after(long nanos, Runnable task) {
+            tasks.add(new Task(now + nanos, task));
+        }
+
+        void runToTheEnd() {
+            while (!tasks.isEmpty()) {
+                Task next = tasks.poll();
+                now = next.at;
+                next.what.run();
+            }
+        }
+    }
+
+    /** A load of one client, run to its end. {@code takes} tells in ms how long a request takes that is sent at some ms. */
+    private BenchLoop run(BenchLoad load, Duration warmup, int seconds, int runs, LongUnaryOperator takes) {
+        Supplier<CompletableFuture<Void>> client = () -> {
+            CompletableFuture<Void> result = new CompletableFuture<>();
+            mostUnderWay = Math.max(mostUnderWay, ++underWay);
+            time.after(millis(takes.applyAsLong(time.now / millis(1))), () -> {
+                underWay--;
+                result.complete(null);
+            });
+            return result;
+        };
+        BenchLoop loop = new BenchLoop(
+                load, Collections.nCopies(load.clients(), client), time, warmup, Duration.ofSeconds(seconds), runs);
+        CompletableFuture<Void> end = loop.start();
+        time.runToTheEnd();
+        assertThat(end).isCompleted();
+        return loop;
+    }
+
+    private static long millis(long number) {
+        return TimeUnit.MILLISECONDS.toNanos(number);
+    }
+
+    private static double millis(Histogram latencies, double percentile) {
+        return latencies.getValueAtPercentile(percentile) / 1e6;
+    }
+
+    private static BenchLoad rate(int clients, int underWay, int rate) {
+        return new BenchLoad(clients, underWay, OptionalInt.of(rate));
+    }
+
+    private static BenchLoad closed(int clients, int underWay) {
+        return new BenchLoad(clients, underWay, OptionalInt.empty());
+    }
+
+    /** Each request takes 1 ms, but for one second nothing is answered. */
+    private static long withAPause(long at) {
+        return (at >= 4_000 && at < 5_000 ? 5_000 - at : 0) + 1;
+    }
+
+    @Test
+    void atARateAPauseShowsInAllRequestsThatWereDueMeanwhile() {
+        BenchLoop loop = run(rate(1, 8, 100), SECOND, 10, 1, BenchLoopTest::withAPause);
+        Histogram latencies = loop.latencies(0);
+        assertThat(latencies.getTotalCount()).isEqualTo(1_000);
+        assertThat(millis(latencies, 89)).isBetween(0.9, 1.1);
+        assertThat(millis(latencies, 95)).isBetween(480.0, 520.0);
+        assertThat(millis(latencies, 100)).isBetween(990.0, 1_010.0);
+        assertThat(mostUnderWay).isEqualTo(8);
+    }
+
+    @Test
+    void inAClosedLoopItShowsInThoseThatWereUnderWay() {
+        BenchLoop loop = run(closed(1, 8), SECOND, 10, 1, BenchLoopTest::withAPause);
+        assertThat(millis(loop.latencies(0), 99.9)).isBetween(0.9, 1.1);
+        assertThat(millis(loop.latencies(0), 100)).isBetween(990.0, 1_010.0);
+        assertThat(mostUnderWay).isEqualTo(8);
+    }
+
+    @Test
+    void whatIsNeverSentBecauseTheRateIsTooHighCountsAsLate() {
+        BenchLoop loop = run(rate(1, 1, 20), Duration.ZERO, 10, 1, at -> 100);
+        // 10 in a second until one second after the end, when those that are left have waited for 1 to 5.5 s.
+        assertThat(loop.answered()).isEqualTo(110);
+        assertThat(loop.latencies(0).getTotalCount()).isEqualTo(200);
+        assertThat(millis(loop.latencies(0), 50)).isBetween(2_950.0, 3_150.0);
+    }
+
+    @Test
+    void whatPilesUpInTheWarmUpIsLeftThere() {
+        BenchLoop loop = run(rate(1, 1, 20), SECOND, 10, 1, at -> at < 1_000 ? 500 : 1);
+        assertThat(loop.latencies(0).getTotalCount()).isEqualTo(200);
+        assertThat(millis(loop.latencies(0), 100)).isLessThan(2);
+    }
+
+    @Test
+    void eachRunHasItsOwnLatencies() {
+        BenchLoop loop = run(closed(2, 1), SECOND, 2, 3, at -> at < 3_000 ? 10 : at < 5_000 ? 20 : 40);
+        assertThat(List.of(0, 1, 2)).allSatisfy(run -> {
+            assertThat(millis(loop.latencies(run), 50)).isBetween(9.9 * (1 << run), 10.1 * (1 << run));
+            assertThat(loop.latencies(run).getTotalCount()).isEqualTo(400 >> run);
+        });
+    }
+
+    @Test
+    void aRequestThatFailsIsCountedAndLeadsToTheNextOne() {
+        Supplier<CompletableFuture<Void>> client = () -> {
+            CompletableFuture<Void> result = new CompletableFuture<>();
+            time.after(millis(100), () -> result.completeExceptionally(new IllegalStateException("no")));
+            return result;
+        };
+        BenchLoop loop = new BenchLoop(closed(1, 1), List.of(client), time, Duration.ZERO, SECOND, 1);
+        CompletableFuture<Void> end = loop.start();
+        time.runToTheEnd();
+        assertThat(end).isCompleted();
+        assertThat(loop.failed()).isEqualTo(10);
+        assertThat(loop.lastFailure()).hasMessage("no");
+        assertThat(loop.answered()).isZero();
+    }
+}
