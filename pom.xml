@@ -75,6 +75,10 @@
 
     <!-- For tests. Empty here: profiles and the command line set it. -->
     <test.jvmArguments/>
+    <!-- The profile "long" runs these tests, too. -->
+    <excludedGroups>long</excludedGroups>
+    <!-- Test JVMs end before the optimising compiler has paid for itself. -->
+    <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.compiler>
     <!-- No test waits for a time; this ends a build that hangs. -->
     <test.seconds>3600</test.seconds>
 
@@ -290,6 +294,26 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- Adds the tests with @Tag("long"). Modules take turns, so that their processes do not compete: see OneModuleAtATime. -->
+      <id>long</id>
+      <properties>
+        <excludedGroups/>
+        <test.compiler/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <quorate.test.lock>${maven.multiModuleProjectDirectory}/target/long-tests.lock</quorate.test.lock>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- For bft-sample-kv/kv, which only wants the program: without the checks it is there in a third of the time. -->
       <id>unchecked</id>
       <activation>
@@ -448,7 +472,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- The collector makes simulations a quarter faster. -->
-            <argLine>-XX:+UseParallelGC ${test.jvmArguments}</argLine>
+            <argLine>-XX:+UseParallelGC ${test.compiler} ${test.jvmArguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- What tests print is in target/surefire-reports/*-output.txt. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>

@@ -21,7 +21,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
-  <!-- These bring all modules that have a stable package. -->
+  <!-- These bring all other modules. Tests that need both the sample and the simulator are here, so that Maven builds
+       those two side by side. -->
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
@@ -41,6 +42,16 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-store-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-usig-isolated</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -81,17 +81,6 @@
           <artifactId>bft-trace</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- For the tests of its commands in the documentation, and of the floors. -->
-        <dependency>
-          <groupId>dev.quorate</groupId>
-          <artifactId>bft-simulator</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit-junit5</artifactId>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>dev.quorate</groupId>
           <artifactId>bft-test-support</artifactId>

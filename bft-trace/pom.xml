@@ -23,16 +23,5 @@
       <groupId>dev.quorate</groupId>
       <artifactId>bft-core</artifactId>
     </dependency>
-    <!-- Tests record real replicas. -->
-    <dependency>
-      <groupId>dev.quorate</groupId>
-      <artifactId>bft-transport</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.quorate</groupId>
-      <artifactId>bft-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

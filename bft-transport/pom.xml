@@ -60,6 +60,12 @@
           <artifactId>bft-test-support</artifactId>
           <scope>test</scope>
         </dependency>
+        <!-- A test records real replicas. -->
+        <dependency>
+          <groupId>dev.quorate</groupId>
+          <artifactId>bft-trace</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -29,10 +29,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a browser makes of the page, for a cluster in which something happens each time it looks. */
+@Tag("long")
 class DashboardPageTest {
     private static final Path BROWSER = Path.of("/usr/bin/chromium");
 

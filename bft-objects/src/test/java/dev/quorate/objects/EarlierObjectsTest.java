@@ -12,10 +12,9 @@ import dev.quorate.objects.tools.SharedMap;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.WorkItem;
 import dev.quorate.objects.tools.WorkQueue;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,7 +26,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -38,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * withdraw 300, fail to withdraw 5000, draw a random number, add 21 to a counter, put a job into a map and into a queue, and
  * acquire a lock for a second.
  */
-@Timeout(240)
 class EarlierObjectsTest {
     private static final int REPLICAS = 4;
     private static final int FIRST_PORT = 23130;
@@ -109,9 +106,7 @@ class EarlierObjectsTest {
         ClusterFolder folder = new ClusterFolder(directory);
         String yaml = Files.readString(folder.configFile());
         for (int id = 0; id < REPLICAS; id++) {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                yaml = yaml.replace(":" + (FIRST_PORT + id) + "\"", ":" + free.getLocalPort() + "\"");
-            }
+            yaml = yaml.replace(":" + (FIRST_PORT + id) + "\"", ":" + Ports.next() + "\"");
         }
         Files.writeString(folder.configFile(), yaml);
         return folder;

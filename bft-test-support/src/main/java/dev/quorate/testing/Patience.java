@@ -37,6 +37,11 @@ public final class Patience {
         return Limits.defaults().with(Limit.CLIENT_TIMEOUT, (int) LIMIT.toMillis());
     }
 
+    /** The same for a test that expects the first view throughout: a slow primary is not replaced. */
+    public static Limits limitsWithoutViewChanges() {
+        return limits().with(Limit.VIEW_TIMEOUT, Limit.VIEW_TIMEOUT.max());
+    }
+
     /** Asks a replica for its status until it answers. One query times out after two seconds, whatever the limits. */
     public static ReplicaStatus inspect(BftClient client, int replica) {
         return eventually()

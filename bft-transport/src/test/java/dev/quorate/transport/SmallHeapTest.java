@@ -285,7 +285,7 @@ class SmallHeapTest {
                 .start();
         open.add(() -> {
             process.toHandle().destroyForcibly(); // Leaves its output open for the thread that reads it.
-            process.waitFor(10, TimeUnit.SECONDS);
+            process.waitFor();
         });
         // What else it prints is its log.
         assertThat(process.inputReader().lines().anyMatch(("replica " + id + " has started")::equals))

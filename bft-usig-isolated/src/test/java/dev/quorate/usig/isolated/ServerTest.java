@@ -25,12 +25,14 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What either side does when the other one does not behave, and how the process begins and ends. */
+@Tag("long")
 class ServerTest {
     private static final Digest MESSAGE = CountingClient.message(1);
 

@@ -9,7 +9,8 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.cli.Writers.Write;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -20,9 +21,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Clients write while everything about their cluster changes: three replicas join, the three oldest are removed, all replicas and
@@ -30,12 +31,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * {@code -Dkv.test.changes.kills=true} kills a replica at a random moment of each change.
  */
 @Timeout(7200)
+@Tag("long")
 class ChangesUnderLoadTest {
     private static final String PROPERTY = "kv.test.changes";
     private static final int ROUNDS = Experiment.size(PROPERTY, 1);
     private static final boolean KILLS = Boolean.getBoolean("kv.test.changes.kills");
-    private static final int CLIENTS = 16;
-    private static final int WRITES_BETWEEN = 1000;
+    private static final int CLIENTS = Experiment.isLarge() ? 16 : 4;
+    private static final int WRITES_BETWEEN = Experiment.isLarge() ? 1000 : 20;
     private static final int MOST_MILLIS_BEFORE_A_KILL = 2000;
 
     private final Random random = new Random();
@@ -50,9 +52,8 @@ class ChangesUnderLoadTest {
     private long longest;
 
     @Test
-    @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "takes minutes")
     void r1NothingFailsAndNothingIsLost() throws Exception {
-        LocalCluster.Plan plan = LocalCluster.Plan.of(Protocol.PBFT, 4, CLIENTS + 1, ReplicaProcess.FULL_SPEED);
+        LocalCluster.Plan plan = LocalCluster.Plan.of(Protocol.PBFT, 4, CLIENTS + 1, Experiment.javaOptions());
         try (LocalCluster made = Experiment.start(plan);
                 Writers started = Writers.start(made, CLIENTS)) {
             cluster = made;
@@ -60,7 +61,7 @@ class ChangesUnderLoadTest {
             writers.awaitMore(20 * WRITES_BETWEEN); // Until Java has compiled what they need.
             for (int round = 0; round < ROUNDS; round++) {
                 for (int i = 0; i < 3; i++) {
-                    change("members", "add", Experiment.freeAddress());
+                    change("members", "add", Ports.address());
                     members.add(joined);
                     cluster.start(new ReplicaId(joined++));
                     awaitAll();
@@ -126,7 +127,7 @@ class ChangesUnderLoadTest {
 
     /** Waits until all members take part, and have what is stable. */
     private void awaitAll() throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+        long deadline = System.nanoTime() + Patience.LIMIT.toNanos();
         while (true) {
             Collection<ReplicaStatus> answers = StatusProbe.ask(
                             writers.client(0).bft(), Duration.ofMillis(500))

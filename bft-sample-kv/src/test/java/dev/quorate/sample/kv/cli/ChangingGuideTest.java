@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Types what docs/guides/changing.md says, one command after the other, while a client writes. */
+@Tag("long")
 class ChangingGuideTest {
     private static final Pattern BLOCK = Pattern.compile("(?s)\n```\n(.*?)\n```\n");
 

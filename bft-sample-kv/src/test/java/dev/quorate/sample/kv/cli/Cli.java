@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -11,10 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Runs {@code kv}: in this process where that makes no difference, else in one of its own. */
 final class Cli {
+    /** The commands that wait for a cluster, by default for no more than seconds. */
+    private static final Set<String> WITH_TIMEOUT =
+            Set.of("put", "get", "delete", "cas", "scan", "size", "status", "workload", "bench");
+
     private Cli() {}
 
     /** How a command ended, and what it printed. */
@@ -24,8 +31,46 @@ final class Cli {
     static Ended run(String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int exitCode = Main.run(new PrintWriter(out, true), new PrintWriter(err, true), args);
+        int exitCode = Main.run(
+                new PrintWriter(out, true),
+                new PrintWriter(err, true),
+                patient(args).toArray(String[]::new));
         return new Ended(exitCode, out.toString(), err.toString());
+    }
+
+    /** Gives a command the tests' time limit, unless the test has chosen one. */
+    private static List<String> patient(String... args) {
+        List<String> all = new ArrayList<>(List.of(args));
+        if (args.length > 0 && WITH_TIMEOUT.contains(args[0]) && !all.contains("--timeout")) {
+            all.addAll(
+                    all.contains("--") ? all.indexOf("--") : all.size(),
+                    List.of("--timeout", String.valueOf(Patience.LIMIT.toSeconds())));
+        }
+        return all;
+    }
+
+    /**
+     * Runs a command that works for a given time. If it succeeds but the machine was too slow for {@code isEnough}, runs
+     * it again for twice as long.
+     */
+    static Timed runLongEnough(double seconds, Predicate<Ended> isEnough, String... args) {
+        List<String> all = new ArrayList<>(List.of(args));
+        all.addAll(List.of("--seconds", String.valueOf(seconds)));
+        Ended ended = run(all.toArray(String[]::new));
+        assertThat(ended.exitCode()).as(ended.out() + ended.err()).isZero();
+        if (isEnough.test(ended) || seconds >= Patience.LIMIT.toSeconds()) {
+            return new Timed(seconds, ended.out(), ended.err());
+        }
+        return runLongEnough(2 * seconds, isEnough, args);
+    }
+
+    /** What a command printed that worked for so many seconds. */
+    record Timed(double seconds, String out, String err) {}
+
+    /** Whether a benchmark has completed requests in each of its runs, and so has all figures in its JSON. */
+    static boolean hasMeasured(Ended bench) {
+        return !bench.out()
+                .matches("(?s).*\"(completed|requestsPerSecond|requestsPerBatch)\": ?(0(\\.0*)?|null)[,}].*");
     }
 
     /** Runs a command that shows or changes a cluster, as one of its clients. DIR is left out of the words. */
@@ -45,7 +90,7 @@ final class Cli {
         command.addAll(ReplicaProcess.QUICK_START);
         command.add("-Xlog:disable"); // Java's own warnings would be among what the tests read.
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(List.of(args));
+        command.addAll(patient(args));
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 

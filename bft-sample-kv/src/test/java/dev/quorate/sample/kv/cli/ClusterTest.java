@@ -1,35 +1,48 @@
 package dev.quorate.sample.kv.cli;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
-import dev.quorate.sample.kv.KvClient;
-import dev.quorate.sample.kv.cli.local.LocalCluster;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.core.Replica;
+import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** The commands of a client, with four replicas in processes of their own. Each test has keys of its own. */
+/** The commands of a client, with four replicas in this process. Each test has keys of its own. */
 class ClusterTest {
-    private static LocalCluster cluster;
+    private static final List<Replica> REPLICAS = new ArrayList<>();
+    private static String folder;
 
     @BeforeAll
-    static void startReplicas() throws Exception {
-        cluster = LocalCluster.create("kv-test-", Protocol.PBFT, 4, 4, ReplicaProcess.QUICK_START);
-        cluster.start();
-        try (KvClient kv = KvClient.connect(cluster.config(), cluster.folder().clientIdentity(cluster.config(), 0))) {
-            cluster.awaitReady(kv.bft());
+    static void startReplicas(@TempDir Path path) throws Exception {
+        folder = path.toString();
+        Choices choices = Choices.of(Protocol.PBFT).withLimits(Patience.limitsWithoutViewChanges());
+        ClusterFolder cluster = ClusterFolder.create(path, choices, Ports.addresses(4), 4);
+        for (int id = 0; id < 4; id++) {
+            REPLICAS.add(cluster.start(id, new KeyValueStore()));
         }
+        eventually()
+                .until(() -> REPLICAS.stream()
+                        .allMatch(
+                                replica -> replica.status().connectedReplicas().size() == 3));
     }
 
     @AfterAll
     static void stopReplicas() {
-        cluster.close();
+        REPLICAS.forEach(Replica::close);
     }
 
     @Test
@@ -46,8 +59,8 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void getPrintsTheBytesThatWerePut() throws Exception {
-        String folder = cluster.folder().path().toString();
         assertEnds(kv("put", "--hex", "ff00", "c3bc"), "");
         assertThat(Cli.runProcess("get", folder, "--hex", "ff00").out()).isEqualTo("c3bc\n");
         assertEnds(kv("put", "umlaut", "ü"), "");
@@ -98,17 +111,19 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aBenchmarkMeasures() {
-        Cli.Ended bench = kv(
+        Cli.Timed bench = Cli.runLongEnough(
+                1.5,
+                Cli::hasMeasured,
                 "bench",
+                folder,
                 "--clients",
                 "4",
                 "--pipeline",
                 "3",
                 "--warmup",
                 "0.1",
-                "--seconds",
-                "1.5",
                 "--runs",
                 "2",
                 "--request",
@@ -116,14 +131,14 @@ class ClusterTest {
                 "--reply",
                 "2000",
                 "--json");
-        assertThat(bench.exitCode()).isZero();
         assertThat(bench.out().lines()).hasSize(1);
         // JSON is YAML, too.
         Map<?, ?> json = (Map<?, ?>)
                 new org.snakeyaml.engine.v2.api.Load(LoadSettings.builder().build()).loadFromString(bench.out());
         assertThat(json.toString())
                 .startsWith("{protocol=pbft, durability=null, replicas=4, clients=4, pipeline=3, rate=null, "
-                        + "requestBytes=1000, replyBytes=2000, stateMib=0, warmupSeconds=0.1, seconds=1.5, failed=0, "
+                        + "requestBytes=1000, replyBytes=2000, stateMib=0, warmupSeconds=0.1, seconds="
+                        + bench.seconds() + ", failed=0, "
                         + "completed=");
         assertThat((Integer) json.get("completed")).isPositive();
         assertThat((Double) json.get("requestsPerSecond")).isPositive();
@@ -143,15 +158,14 @@ class ClusterTest {
 
     @Test
     void aWorkloadFindsTheClusterLinearizable() {
-        Cli.Ended workload = kv("workload", "--seconds", "0.5");
-        assertThat(workload.exitCode()).as(workload.out() + workload.err()).isZero();
+        Cli.Timed workload = Cli.runLongEnough(
+                0.5, ended -> !ended.out().matches("linearizable: \\d\\d? (?s).*"), "workload", folder);
         assertThat(workload.out()).matches("linearizable: \\d{3,} operations of 4 clients\n");
         assertThat(kv("scan", "workload-", "workload.").out()).isEmpty();
     }
 
     private static Cli.Ended kv(String command, String... rest) {
-        List<String> args =
-                new ArrayList<>(List.of(command, cluster.folder().path().toString()));
+        List<String> args = new ArrayList<>(List.of(command, folder));
         args.addAll(List.of(rest));
         return Cli.run(args.toArray(new String[0]));
     }

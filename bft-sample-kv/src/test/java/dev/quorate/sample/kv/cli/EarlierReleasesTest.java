@@ -13,14 +13,14 @@ import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
-import dev.quorate.sample.kv.cli.local.FreePorts;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,9 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and rejoined. All replicas were killed in epoch 1.1, with the last four writes in the log only. In {@code synced} the trusted
  * counters have files of their own.
  */
-@Timeout(240)
 class EarlierReleasesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -146,12 +143,12 @@ class EarlierReleasesTest {
     }
 
     private static KvClient connect(KvFolder folder) throws IOException {
-        ClusterConfig config = Connections.withTimeout(folder.config(), PATIENCE);
+        ClusterConfig config = Connections.withTimeout(folder.config(), Patience.LIMIT);
         return KvClient.connect(config, folder.clientIdentity(config, 0));
     }
 
     private static <T> T await(CompletableFuture<T> result) throws InterruptedException {
-        return KvClient.await(result, PATIENCE);
+        return KvClient.await(result, Patience.LIMIT);
     }
 
     private static Bytes bytes(String text) {
@@ -174,7 +171,7 @@ class EarlierReleasesTest {
         }
         KvFolder folder = new KvFolder(directory);
         ClusterConfig config = ClusterConfig.load(folder.configFile());
-        List<Integer> ports = FreePorts.find(config.n());
+        List<Integer> ports = Ports.next(config.n());
         String yaml = Files.readString(folder.configFile());
         for (int id = 0; id < config.n(); id++) {
             int port = config.replica(new ReplicaId(id)).port();

@@ -9,6 +9,8 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.testing.Patience;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,9 +52,17 @@ final class Experiment {
         return System.getProperties().stringPropertyNames().stream().anyMatch(name -> name.startsWith("kv.test."));
     }
 
-    /** An address on this machine that nobody uses. */
-    static String freeAddress() {
-        return Ports.address();
+    /** The replicas' options. The optimising compiler pays off only in large runs. */
+    static List<String> javaOptions() {
+        return isLarge() ? ReplicaProcess.FULL_SPEED : ReplicaProcess.QUICK_START;
+    }
+
+    /** Creates a cluster's folder, with reserved ports and patient clients. Starts nothing. */
+    static LocalCluster create(LocalCluster.Plan plan) throws IOException {
+        Limits patient = plan.choices()
+                .limits()
+                .with(Limit.CLIENT_TIMEOUT, Patience.limits().get(Limit.CLIENT_TIMEOUT));
+        return LocalCluster.create("kv-test-", plan.with(patient), Ports.next(plan.replicas()));
     }
 
     /** Leaves the replicas' logs where they are if {@code -Dkv.test.keep=true} asks for that. */
@@ -94,7 +104,7 @@ final class Experiment {
 
     private static LocalCluster start(LocalCluster.Plan plan, OptionalInt storeMib)
             throws IOException, InterruptedException {
-        LocalCluster cluster = LocalCluster.create("kv-test-", plan);
+        LocalCluster cluster = create(plan);
         if (storeMib.isPresent()) {
             cluster.folder().setStoreMib(storeMib.getAsInt());
         }

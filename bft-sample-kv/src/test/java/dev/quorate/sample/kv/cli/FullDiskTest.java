@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Replicas whose files may not grow any more, while clients write. What the operating system refuses is the same as with a
  * full disk, at whatever instant; but the disk is not the tests' to fill.
  */
+@Tag("long")
 class FullDiskTest {
     private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
     private static final int CLIENTS = 2;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,30 +15,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * What a replica keeps does not grow with the number of requests, although one replica is down and can be told nothing.
  * {@code -Dkv.test.requests=1000000} for figures.
  */
 @Timeout(7200)
+@Tag("long")
 class HeapTest {
     private static final String PROPERTY = "kv.test.requests";
     private static final int REQUESTS = Experiment.size(PROPERTY, 5000);
     private static final int CLIENTS = 16;
-    private static final int STEPS = 10;
+    private static final int STEPS = Experiment.isLarge() ? 10 : 4;
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     /** What fills up at the beginning: the window, caches, pools; a few segments; and what was executed last. */
     private static final long SLACK_BYTES = (32L << 20) + Limit.HISTORY_BYTES.defaultValue();
 
     @Test
-    @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "takes a minute")
     @DisplayName("G4 very many requests while a replica is down: flat heaps and stores, and it catches up")
     void g4HeapsAndStoresDoNotGrowWithTheRequests() throws Exception {
         assumeTrue(Files.isExecutable(JCMD), "needs jcmd, which comes with a JDK");
-        try (LocalCluster cluster = Experiment.start(ReplicaProcess.FULL_SPEED, CLIENTS);
+        try (LocalCluster cluster = Experiment.start(Experiment.javaOptions(), CLIENTS);
                 Load load = Load.connect(cluster, CLIENTS, 16)) {
             ReplicaId down = new ReplicaId(3);
             cluster.replica(down).kill();

@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * started anew with what is in their stores. {@code -Dkv.test.killall=50} for figures.
  */
 @Timeout(3600)
+@Tag("long")
 class KillAllTest {
     private static final String PROPERTY = "kv.test.killall";
     private static final int ROUNDS = Experiment.size(PROPERTY, 1);
@@ -47,7 +48,6 @@ class KillAllTest {
 
     @ParameterizedTest
     @MethodSource("dev.quorate.sample.kv.cli.Experiment#minbftOrBoth")
-    @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "LostStoreTest does it once")
     void c6AllAreKilledAtOnceAndOneLosesItsDisk(Protocol protocol) throws Exception {
         run(protocol, "all killed, one disk lost", (cluster, writers) -> {
             List<ReplicaId> all = ids(cluster);
@@ -62,7 +62,6 @@ class KillAllTest {
     /** The second one is killed while the others leave the view of the first, or have just left it: a matter of chance. */
     @ParameterizedTest
     @MethodSource("dev.quorate.sample.kv.cli.Experiment#pbftOrBoth")
-    @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "one round says little")
     void c5ReplicasAreKilledInTheMiddleOfAViewChange(Protocol protocol) throws Exception {
         run(protocol, "two killed, the second one during a view change", (cluster, writers) -> {
             List<ReplicaId> left = new ArrayList<>(ids(cluster));
@@ -80,7 +79,6 @@ class KillAllTest {
 
     @ParameterizedTest
     @MethodSource("dev.quorate.sample.kv.cli.Experiment#minbftOrBoth")
-    @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "the demo does much the same")
     void c1EachReplicaInTurnIsKilledAndComesBackUnderLoad(Protocol protocol) throws Exception {
         run(protocol, "each killed in turn", (cluster, writers) -> {
             for (ReplicaId next : ids(cluster)) {

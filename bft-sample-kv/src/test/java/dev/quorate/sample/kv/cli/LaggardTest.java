@@ -10,7 +10,6 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +21,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -32,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * from all peers again and again, and slowed down the whole cluster. {@code -Dkv.test.away.seconds=60} for figures.
  */
 @Timeout(900)
+@Tag("long")
 class LaggardTest {
     private static final String PROPERTY = "kv.test.away.seconds";
     private static final int SECONDS = Experiment.size(PROPERTY, 3);
@@ -47,7 +47,6 @@ class LaggardTest {
     private static final long ALLOWANCE_BYTES = 8 << 20;
 
     @ParameterizedTest
-    @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "takes a minute")
     @MethodSource("dev.quorate.sample.kv.cli.Experiment#minbftOrBoth")
     @DisplayName("C8 a replica that was away catches up while clients write, and receives little more than it missed")
     void c8ItCatchesUpWhileWritesGoOn(Protocol protocol) throws Exception {
@@ -57,7 +56,7 @@ class LaggardTest {
         ReplicaId other = new ReplicaId(replicas - 2);
         AtomicBoolean writing = new AtomicBoolean(true);
         ExecutorService thread = Executors.newSingleThreadExecutor();
-        LocalCluster.Plan plan = LocalCluster.Plan.of(protocol, replicas, CLIENTS, ReplicaProcess.FULL_SPEED);
+        LocalCluster.Plan plan = LocalCluster.Plan.of(protocol, replicas, CLIENTS, Experiment.javaOptions());
         try (LocalCluster cluster = Experiment.start(plan);
                 Load load = Load.connect(cluster, CLIENTS, 1)) {
             Future<?> writers = thread.submit(() -> {

@@ -1,7 +1,5 @@
 package dev.quorate.sample.kv.cli;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
@@ -10,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,20 +17,20 @@ import org.junit.jupiter.api.Timeout;
  * -Dkv.test.state.mib=1024} for figures; {@code -Dkv.test.state.heap=3g} is the heap that each replica may have.
  */
 @Timeout(3600)
+@Tag("long")
 class LargeStateTest {
     private static final String PROPERTY = "kv.test.state.mib";
-    private static final int MIB = Experiment.size(PROPERTY, 200);
+    private static final int MIB = Experiment.size(PROPERTY, 16);
     private static final String HEAP = System.getProperty("kv.test.state.heap", "3g");
     private static final int CLIENTS = 16;
     private static final int OUTSTANDING = 4;
     private static final int VALUE_BYTES = 16 << 10;
-    private static final int WRITES = Experiment.size("kv.test.state.writes", 5_000);
+    private static final int WRITES = Experiment.size("kv.test.state.writes", Experiment.isLarge() ? 5_000 : 200);
     /** A tenth more than the values: for the keys, and for what the store adds to each entry. */
     private static final int STORE_MIB = MIB + MIB / 10 + 1;
 
     @Test
     void aReplicaGetsTheStateWhileClientsWrite() throws Exception {
-        assumeTrue(System.getProperty(PROPERTY) != null, "takes minutes: -D" + PROPERTY + "=N has it run");
         ReplicaId victim = new ReplicaId(3);
         // Not those that start quickly: without the optimising compiler, encrypting many bytes takes very long.
         List<String> options = new ArrayList<>(ReplicaProcess.FULL_SPEED);

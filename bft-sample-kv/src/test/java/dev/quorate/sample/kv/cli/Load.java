@@ -5,6 +5,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ final class Load implements AutoCloseable {
     /** Clients 0, 1, …, of which each has so many operations under way at a time. */
     static Load connect(LocalCluster cluster, int clients, int outstanding) throws IOException {
         Load load = new Load(outstanding);
-        ClusterConfig config = Connections.withTimeout(cluster.config(), Writers.PATIENCE);
+        ClusterConfig config = Connections.withTimeout(cluster.config(), Patience.LIMIT);
         for (int id = 0; id < clients; id++) {
             load.clients.add(KvClient.connect(config, cluster.folder().clientIdentity(config, id)));
         }

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** {@code kv bench --local}, with replicas in processes of their own. */
+@Tag("long")
 class LocalBenchTest {
     @TempDir
     private Path folder;
@@ -23,10 +25,9 @@ class LocalBenchTest {
     void replicasThatWereStartedForItTellWhatARequestCosts() throws Exception {
         Path plot = folder.resolve("plot.svg");
         List<String> command = new ArrayList<>(List.of("bench", "--local", "--protocol", "minbft"));
-        command.addAll(List.of("--durability", "memory", "--clients", "1,2", "--warmup", "1", "--seconds", "1"));
+        command.addAll(List.of("--durability", "memory", "--clients", "1,2", "--warmup", "1"));
         command.addAll(List.of("--json", "--plot", plot.toString()));
-        Cli.Ended bench = Cli.run(command.toArray(String[]::new));
-        assertThat(bench.exitCode()).as(bench.err()).isZero();
+        Cli.Timed bench = Cli.runLongEnough(1, Cli::hasMeasured, command.toArray(String[]::new));
         List<Map<?, ?>> results = bench.out().lines().map(LocalBenchTest::parse).toList();
         assertThat(results).extracting(result -> result.get("clients")).isEqualTo(List.of(1, 2));
         assertThat(results).allSatisfy(result -> {
@@ -43,11 +44,13 @@ class LocalBenchTest {
 
     @Test
     void aStateIsFilledAndThenWrittenTo() {
-        Cli.Ended bench = Cli.run(("bench --local --replicas 1 --durability memory --clients 1 --state 2 --request 100"
-                        + " --warmup 0 --seconds 0.5 --json")
-                .split(" "));
+        Cli.Timed bench = Cli.runLongEnough(
+                1,
+                Cli::hasMeasured,
+                ("bench --local --replicas 1 --durability memory --clients 1 --state 2 --request 100"
+                                + " --warmup 0 --json")
+                        .split(" "));
 
-        assertThat(bench.exitCode()).as(bench.err()).isZero();
         assertThat(bench.err()).contains("filling the store");
         Map<?, ?> result = parse(bench.out());
         assertThat(result.get("stateMib")).isEqualTo(2);

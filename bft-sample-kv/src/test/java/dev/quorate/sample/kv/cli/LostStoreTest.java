@@ -11,10 +11,12 @@ import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real processes: a replica that has lost all that it knew comes back by itself. */
+@Tag("long")
 class LostStoreTest {
     private static final ReplicaId VICTIM = new ReplicaId(1);
     private static final ReplicaId OTHER = new ReplicaId(2);

@@ -5,21 +5,21 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * A backup is stopped (SIGSTOP), so that its connections stand and nothing is read from them, while clients write; then
  * it goes on. {@code -Dkv.test.paused.puts=100000} for figures.
  */
 @Timeout(1800)
+@Tag("long")
 class PausedReplicaTest {
     private static final String PROPERTY = "kv.test.paused.puts";
     private static final int PUTS = Experiment.size(PROPERTY, 2000);
@@ -32,12 +32,11 @@ class PausedReplicaTest {
     private static final List<ReplicaId> OTHERS = List.of(new ReplicaId(0), new ReplicaId(1), new ReplicaId(2));
 
     @Test
-    @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "takes a minute")
     @DisplayName("C8 a replica is paused while clients write, and goes on")
     void c8TheOthersGoOnAndItCatchesUp() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/bin/kill")), "needs /bin/kill to stop a process");
         ReplicaId paused = new ReplicaId(3);
-        try (LocalCluster cluster = Experiment.start(ReplicaProcess.FULL_SPEED, CLIENTS);
+        try (LocalCluster cluster = Experiment.start(Experiment.javaOptions(), CLIENTS);
                 Load load = Load.connect(cluster, CLIENTS, 16)) {
             load.put(PUTS / 2, VALUE_BYTES, KEYS);
             long before = largest(cluster);

@@ -6,11 +6,10 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.sample.kv.cli.Writers.Write;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * up before the next one is. {@code -Dkv.test.kills=10} for figures.
  */
 @Timeout(1800)
+@Tag("long")
 class PrimaryKillsTest {
     private static final String PROPERTY = "kv.test.kills";
     private static final int KILLS = Experiment.size(PROPERTY, 1);
@@ -28,9 +28,8 @@ class PrimaryKillsTest {
 
     @ParameterizedTest
     @EnumSource
-    @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "takes a minute")
     void nothingIsLostOrExecutedTwiceHoweverOftenThePrimaryIsKilled(Protocol protocol) throws Exception {
-        try (LocalCluster cluster = Experiment.start(Experiment.plan(protocol, ReplicaProcess.FULL_SPEED, CLIENTS));
+        try (LocalCluster cluster = Experiment.start(Experiment.plan(protocol, Experiment.javaOptions(), CLIENTS));
                 Writers writers = Writers.start(cluster, CLIENTS)) {
             List<Long> gaps = new ArrayList<>();
             for (int kill = 1; kill <= KILLS; kill++) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class ProcessTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaEndsWithItsParent() throws Exception {
         KvFolder.create(folder, Protocol.PBFT, Ports.next(4), 1);
         Process replica = Cli.start("replica", folder.toString(), "0", "--until-end-of-input");
@@ -47,6 +49,7 @@ class ProcessTest {
 
     @ParameterizedTest
     @MethodSource("dev.quorate.sample.kv.cli.Experiment#pbftOrBoth")
+    @Tag("long")
     void theDemoSucceedsAndLeavesNothing(Protocol protocol) throws Exception {
         Cli.Ended demo = Cli.runProcess("demo", "--protocol", protocol.configName());
         int replicas = ProtocolName.smallestCluster(protocol);
@@ -62,6 +65,7 @@ class ProcessTest {
     }
 
     @Test
+    @Tag("long")
     void theDemoLeavesNothingWhenItIsInterrupted() throws Exception {
         Process demo = Cli.start("demo", "--protocol", "minbft");
         String out = readUntil(demo.inputReader(), line -> line.contains("All are connected"));
@@ -75,6 +79,7 @@ class ProcessTest {
     }
 
     @Test
+    @Tag("long")
     void replicasDoNotOutliveADemoThatIsKilled() throws Exception {
         Process demo = Cli.start("demo", "--protocol", "minbft");
         String out = readUntil(demo.inputReader(), line -> line.contains("All are connected"));

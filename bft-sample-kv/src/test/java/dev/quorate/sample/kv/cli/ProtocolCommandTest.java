@@ -7,10 +7,13 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.testing.Ports;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real processes: a cluster goes on with another protocol, and its members change in that, too. */
+@Tag("long")
 class ProtocolCommandTest {
     private LocalCluster cluster;
 
@@ -25,22 +28,21 @@ class ProtocolCommandTest {
             assertThat(done("protocol")).startsWith("minbft, epoch 1").contains("counter of the kind ed25519");
             writers.awaitMore(5);
 
-            assertThat(done("members", "replace", "1", Experiment.freeAddress()))
-                    .contains("replica 4 at");
+            assertThat(done("members", "replace", "1", Ports.address())).contains("replica 4 at");
             made.start(new ReplicaId(4));
             done("members", "remove", "2"); // Which waits until the new one is ready.
             writers.awaitMore(5);
 
-            Cli.Ended risky = kv("members", "replace", "3", Experiment.freeAddress());
+            Cli.Ended risky = kv("members", "replace", "3", Ports.address());
             assertThat(risky.err()).contains("nothing has been changed", "add the new replica first", "--force");
             assertThat(risky.exitCode()).isEqualTo(2);
-            assertThat(done("members", "replace", "3", Experiment.freeAddress(), "--force", "--dry-run"))
+            assertThat(done("members", "replace", "3", Ports.address(), "--force", "--dry-run"))
                     .contains("a replica that leaves counts as faulty");
 
             Cli.Ended refused = kv("protocol", "pbft");
             assertThat(refused.err()).contains("pbft needs 4 replicas", "there are 3", "members add");
             assertThat(refused.exitCode()).isEqualTo(2);
-            assertThat(done("members", "add", Experiment.freeAddress())).contains("replica 5 at");
+            assertThat(done("members", "add", Ports.address())).contains("replica 5 at");
             made.start(new ReplicaId(5));
             done("protocol", "pbft");
             done("protocol", "minbft"); // With other counters than the first time.

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ class UsigsTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaWithTheUsigOfAnotherEndsWithOneLine() throws Exception {
         Path folder = minbft("swapped", Map.of());
         copy(folder.resolve("usig-1"), folder.resolve("usig-0"));
@@ -70,6 +72,7 @@ class UsigsTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaWithoutItsUsigEndsWithOneLine() throws Exception {
         Path folder = minbft("gone", Map.of());
         LocalCluster.delete(folder.resolve("usig-0"));
@@ -77,6 +80,7 @@ class UsigsTest {
     }
 
     @Test
+    @Tag("long")
     void aCounterInALogThatIsNotSyncedIsRefused() throws Exception {
         Path folder = minbft("log", Map.of("counter", "log"));
         assertRefused(folder, "its durability is async", "--durability", "async");
@@ -84,6 +88,7 @@ class UsigsTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaWithAVolatileCounterStartsAgainToRejoin() throws Exception {
         Path folder = minbft("volatile", Map.of("counter", "volatile"));
         String forgotten = "does not remember what it sent before (the counter of its USIG was lost)";
@@ -93,6 +98,7 @@ class UsigsTest {
 
     /** All answer, and nothing will ever be executed again. */
     @Test
+    @Tag("long")
     void statusSaysThatReplicasThatHaveAllForgottenCannotGoOn() throws Exception {
         UsigChoice forgetful = new UsigChoice(UsigChoice.DEFAULT, Map.of("counter", "volatile"));
         LocalCluster.Plan plan = LocalCluster.Plan.of(Protocol.MINBFT, 3, 1, ReplicaProcess.QUICK_START);
@@ -117,6 +123,7 @@ class UsigsTest {
 
     /** The USIG comes from a jar of its own; one line of the configuration selects it. */
     @Test
+    @Tag("long")
     void aClusterRunsWithUsigsInProcessesOfTheirOwn() throws Exception {
         List<Process> usigs = new ArrayList<>();
         UsigChoice isolated = new UsigChoice("isolated", Map.of());

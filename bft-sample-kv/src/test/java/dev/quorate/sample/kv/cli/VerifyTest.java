@@ -11,16 +11,19 @@ import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.testing.Patience;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What kv verify says about stores, and what becomes of a replica whose store was lost. */
+@Tag("long")
 class VerifyTest {
     private static final byte[] NONSENSE = {1, 2, 3, 4, 5, 6, 7, 8};
 
@@ -29,13 +32,14 @@ class VerifyTest {
 
     @Test
     void itTellsSoundFromDamagedAndLostOnes() throws Exception {
-        try (LocalCluster cluster = LocalCluster.create("kv-test-", Protocol.PBFT, 4, 1, ReplicaProcess.QUICK_START)) {
+        try (LocalCluster cluster =
+                Experiment.create(LocalCluster.Plan.of(Protocol.PBFT, 4, 1, ReplicaProcess.QUICK_START))) {
             KvFolder folder = cluster.folder();
             assertSays(verify(folder, 0), 0, "replica 0 was never started");
             cluster.start();
             try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
                 cluster.awaitReady(kv.bft());
-                KvClient.await(kv.put(Bytes.wrap(NONSENSE), Bytes.EMPTY), Writers.PATIENCE);
+                KvClient.await(kv.put(Bytes.wrap(NONSENSE), Bytes.EMPTY), Patience.LIMIT);
             }
             Cli.Ended running = verify(folder, 0);
             assertThat(running.exitCode()).isEqualTo(CliException.MISTAKE);

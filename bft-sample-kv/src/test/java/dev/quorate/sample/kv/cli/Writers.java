@@ -7,9 +7,9 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,9 +26,6 @@ import java.util.concurrent.Future;
  * back and forth between two values, so a write that is executed again, however late, makes the next one fail.
  */
 final class Writers implements AutoCloseable {
-    /** For a machine that is busy with other things; nothing is measured by it. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
-
     /** Between two writes of a client, except where speed is measured: processes that start need the CPU, too. */
     private static final int PAUSE_MILLIS = Experiment.isLarge() ? 0 : 10;
 
@@ -55,7 +52,7 @@ final class Writers implements AutoCloseable {
     /** The same with other keys than earlier writers had. */
     static Writers start(LocalCluster cluster, int clients, String prefix) throws IOException {
         Writers writers = new Writers(clients, prefix);
-        ClusterConfig config = Connections.withTimeout(cluster.config(), PATIENCE);
+        ClusterConfig config = Connections.withTimeout(cluster.config(), Patience.LIMIT);
         for (int id = 0; id < clients; id++) {
             KvClient client = cluster.folder().connect(config, id);
             writers.clients.add(client);
@@ -87,7 +84,7 @@ final class Writers implements AutoCloseable {
             throws InterruptedException {
         Thread.sleep(PAUSE_MILLIS);
         long begin = System.nanoTime();
-        assertThat(KvClient.await(client.compareAndSet(key, expected, update), PATIENCE))
+        assertThat(KvClient.await(client.compareAndSet(key, expected, update), Patience.LIMIT))
                 .as("%s was %s, as acknowledged", key, expected)
                 .isTrue();
         writes.add(new Write(begin, System.nanoTime()));
@@ -132,9 +129,9 @@ final class Writers implements AutoCloseable {
         for (int id = 0; id < counts.size(); id++) {
             long count = counts.get(id).get();
             KvClient reader = clients.get((id + 1) % clients.size());
-            assertThat(KvClient.await(reader.get(text(prefix + "-" + id + "/counter")), PATIENCE))
+            assertThat(KvClient.await(reader.get(text(prefix + "-" + id + "/counter")), Patience.LIMIT))
                     .isEqualTo(Optional.of(text("value " + count)));
-            assertThat(KvClient.await(reader.get(text(prefix + "-" + id + "/toggle")), PATIENCE))
+            assertThat(KvClient.await(reader.get(text(prefix + "-" + id + "/toggle")), Patience.LIMIT))
                     .isEqualTo(Optional.of(text("state " + count % 2)));
         }
     }

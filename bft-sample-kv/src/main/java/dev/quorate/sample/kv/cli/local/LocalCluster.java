@@ -80,8 +80,13 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The same according to a plan. */
     public static LocalCluster create(String prefix, Plan plan) throws IOException {
+        return create(prefix, plan, FreePorts.find(plan.replicas));
+    }
+
+    /** The same with a given port for each replica. */
+    public static LocalCluster create(String prefix, Plan plan, List<Integer> ports) throws IOException {
         Path path = Files.createTempDirectory(prefix);
-        KvFolder folder = KvFolder.create(path, plan.choices, FreePorts.find(plan.replicas), plan.clients);
+        KvFolder folder = KvFolder.create(path, plan.choices, ports, plan.clients);
         LocalCluster cluster = new LocalCluster(folder, folder.config(), plan);
         Runtime.getRuntime().addShutdownHook(cluster.interrupted);
         return cluster;

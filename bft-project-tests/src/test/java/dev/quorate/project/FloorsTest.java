@@ -1,4 +1,4 @@
-package dev.quorate.architecture;
+package dev.quorate.project;
 
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The floors, seen from the top one, from which all of them can be seen. */
+/** Each module uses only those below it. */
 @AnalyzeClasses(packages = "dev.quorate", importOptions = ImportOption.DoNotIncludeTests.class)
 class FloorsTest {
     @ArchTest
@@ -32,6 +32,10 @@ class FloorsTest {
             .definedBy("dev.quorate.sample..")
             .layer("simulator")
             .definedBy("dev.quorate.simulator..")
+            .layer("objects")
+            .definedBy("dev.quorate.objects..")
+            .layer("store test kit")
+            .definedBy("dev.quorate.store.testkit..")
             .whereLayer("crypto")
             .mayNotAccessAnyLayer()
             .whereLayer("usig")
@@ -50,7 +54,11 @@ class FloorsTest {
             .mayOnlyAccessLayers("crypto", "usig", "core", "transport", "monitor", "operator")
             .whereLayer("simulator")
             .mayOnlyAccessLayers("crypto", "usig", "core", "trace")
-            .ensureAllClassesAreContainedInArchitectureIgnoring("dev.quorate.testing..")
+            .whereLayer("objects")
+            .mayOnlyAccessLayers("crypto", "core", "simulator")
+            .whereLayer("store test kit")
+            .mayOnlyAccessLayers("crypto", "core")
+            .ensureAllClassesAreContainedInArchitecture()
             .because("a floor that knows what stands on it cannot be used, tested or understood without it");
 
     @ArchTest

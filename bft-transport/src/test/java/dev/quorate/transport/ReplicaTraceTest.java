@@ -1,4 +1,4 @@
-package dev.quorate.trace;
+package dev.quorate.transport;
 
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +18,11 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.testing.LocalCluster;
 import dev.quorate.testing.Patience;
+import dev.quorate.trace.BoundedTrace;
+import dev.quorate.trace.HtmlTrace;
+import dev.quorate.trace.ReplicaTrace;
+import dev.quorate.trace.Trace;
+import dev.quorate.trace.TraceEvent;
 import dev.quorate.trace.TraceEvent.MessageStep;
 import dev.quorate.trace.TraceEvent.NodeStep;
 import dev.quorate.trace.TraceEvent.OfMessage;
