@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,31 +25,30 @@ public final class StatusProbe {
     /** The latest answers, by replica: returns when all have answered, or else after {@code timeout}. */
     public static SortedMap<ReplicaId, ReplicaStatus> ask(BftClient client, Duration timeout)
             throws InterruptedException {
-        SortedMap<ReplicaId, ReplicaStatus> answers = new TreeMap<>();
+        SortedMap<ReplicaId, ReplicaStatus> answers = new ConcurrentSkipListMap<>();
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             Map<ReplicaId, CompletableFuture<ReplicaStatus>> asked = client.inspect();
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            awaitAll(asked, Math.min(left, ROUND_MILLIS));
-            asked.forEach((id, answer) -> {
-                if (answer.isDone() && !answer.isCompletedExceptionally()) {
-                    answers.put(id, answer.join());
-                }
-            });
+            awaitAll(keep(asked, answers), Math.min(left, ROUND_MILLIS));
             if (answers.size() == asked.size() || System.nanoTime() - deadline >= 0) {
-                return answers;
+                return new TreeMap<>(answers);
             }
             Thread.sleep(PAUSE_MILLIS);
         }
     }
 
-    private static void awaitAll(Map<ReplicaId, CompletableFuture<ReplicaStatus>> asked, long millis)
-            throws InterruptedException {
-        CompletableFuture<?>[] all = asked.values().toArray(new CompletableFuture<?>[0]);
-        // Whichever fails, the others are waited for.
-        for (int i = 0; i < all.length; i++) {
-            all[i] = all[i].handle((answer, failure) -> null);
-        }
+    /** Keeps each answer when it arrives, even after its round. The futures returned complete then, and never fail. */
+    private static CompletableFuture<?>[] keep(
+            Map<ReplicaId, CompletableFuture<ReplicaStatus>> asked, Map<ReplicaId, ReplicaStatus> answers) {
+        return asked.entrySet().stream()
+                .map(question -> question.getValue()
+                        .thenAccept(status -> answers.put(question.getKey(), status))
+                        .exceptionally(failure -> null))
+                .toArray(CompletableFuture<?>[]::new);
+    }
+
+    private static void awaitAll(CompletableFuture<?>[] all, long millis) throws InterruptedException {
         try {
             CompletableFuture.allOf(all).get(Math.max(1, millis), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

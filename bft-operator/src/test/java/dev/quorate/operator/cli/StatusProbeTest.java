@@ -1,0 +1,66 @@
+package dev.quorate.operator.cli;
+
+import static dev.quorate.core.SequenceNumber.ZERO;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.View;
+import dev.quorate.testing.Patience;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class StatusProbeTest {
+    private static final ReplicaId FAR = new ReplicaId(0);
+    private static final ReplicaStatus STATUS = new ReplicaStatus(
+            FAR,
+            View.ZERO,
+            FAR,
+            ZERO,
+            ZERO,
+            ZERO,
+            0,
+            List.of(),
+            0,
+            0,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            List.of());
+
+    /** Its replica answers each query only when the next one is sent. */
+    private static final class OneRoundLate implements BftClient {
+        private CompletableFuture<ReplicaStatus> open = new CompletableFuture<>();
+        private int queries;
+
+        @Override
+        public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+            assertThat(++queries).as("queries, although the first was answered").isLessThanOrEqualTo(2);
+            open.complete(STATUS);
+            open = new CompletableFuture<>();
+            return Map.of(FAR, open);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> invoke(byte[] operation) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<byte[]> read(byte[] operation) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void anAnswerThatTakesLongerThanARoundCounts() throws InterruptedException {
+        assertThat(StatusProbe.ask(new OneRoundLate(), Patience.LIMIT)).containsExactly(Map.entry(FAR, STATUS));
+    }
+}
