@@ -6,13 +6,11 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestUsigs;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Envelope;
-import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -54,7 +52,7 @@ final class Cluster {
     final Keys keys;
     final ClusterConfig first;
     final MinParts rules;
-    private final Map<Epoch, MessageValidator> validators = new HashMap<>();
+
     private final Map<Integer, Machine> machines = new TreeMap<>();
     private final List<InFlight> network = new ArrayList<>();
     private final Set<Integer> cutOff = new TreeSet<>();
@@ -94,21 +92,6 @@ final class Cluster {
 
     long clock() {
         return clock;
-    }
-
-    /** All in one epoch share theirs, which believes what it has seen before: signatures take most of a test's time. */
-    MessageValidator validator(ClusterConfig config) {
-        return validators.computeIfAbsent(
-                config.epoch(),
-                epoch -> new MessageValidator(
-                        config,
-                        new MinBftRules(config, rules),
-                        (of, message, ui) -> ui.epoch()
-                                        == config.usig()
-                                                .orElseThrow()
-                                                .identity(of)
-                                                .epoch()
-                                && TestUsigs.VERIFIER.verify(of, message, ui)));
     }
 
     // --- the network

@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.runtime.Membership;
@@ -139,7 +140,7 @@ final class Machine {
 
     private void begin(Event.Recovered memory) {
         ClusterConfig config = membership.config();
-        validator = cluster.validator(config);
+        validator = validator(config);
         replica = new MinBftReplica(config, id, cluster.keys.sealer(config, id.value(), usig), false, cluster.rules);
         timers.clear();
         events.clear();
@@ -150,6 +151,16 @@ final class Machine {
         events.add(memory);
         events.add(new Event.Started(Digest.sha256(secret).toBytes()));
         on(new Event.ClockRead(cluster.clock()));
+    }
+
+    /** Made from this replica's own configuration, which a faulty replica may try to make differ from that of others. */
+    private MessageValidator validator(ClusterConfig config) {
+        UsigConfig usigs = config.usig().orElseThrow();
+        return new MessageValidator(
+                config,
+                new MinBftRules(config, cluster.rules),
+                (of, message, ui) ->
+                        ui.epoch() == usigs.identity(of).epoch() && TestUsigs.VERIFIER.verify(of, message, ui));
     }
 
     // --- what happens to it
