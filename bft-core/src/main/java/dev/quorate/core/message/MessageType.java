@@ -35,7 +35,8 @@ public enum MessageType {
     HANDOVER(29, Sender.REPLICA, Proof.SIGNATURE),
     MIN_ACCEPT(30, Sender.REPLICA, Proof.SIGNATURE),
     MIN_BEGIN(31, Sender.REPLICA, Proof.CHANNEL),
-    MIN_PAST(32, Sender.REPLICA, Proof.UI);
+    MIN_PAST(32, Sender.REPLICA, Proof.UI),
+    MIN_STARTS(33, Sender.REPLICA, Proof.CHANNEL);
 
     /** Who sends a type of message. */
     public enum Sender {

@@ -52,6 +52,8 @@ public interface MessageVisitor<R> {
 
     R visit(MinPast past);
 
+    R visit(MinStarts starts);
+
     R visit(MinStatus status);
 
     R visit(FetchLog fetchLog);

@@ -29,6 +29,7 @@ public sealed interface ReplicaMessage extends Message
                 MinAccept,
                 MinBegin,
                 MinPast,
+                MinStarts,
                 FetchLog,
                 Rejoin,
                 Handover,

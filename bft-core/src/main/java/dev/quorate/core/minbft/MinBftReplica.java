@@ -16,6 +16,7 @@ import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
@@ -64,8 +65,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         ProposedBytes proposed = new ProposedBytes(config.limits());
         ordering = new Ordering(
                 parts, log, viewChanges::beginning, new ValuesCheck(parts, predicts), streams, starts, proposed);
-        proposer = new Proposer(parts, predicts, proposed, ordering::propose);
-        proposer.set(starts::batchAt, starts::mayPropose);
+        proposer = new Proposer(parts, predicts, proposed, ordering);
         viewChanges.set(streams, ordering, proposer);
         statuses = new MinStatusHandler(parts, log, streams, viewChanges);
         requests = new RequestHandler(parts, retransmission()::announce, config.fastReads());
@@ -220,6 +220,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
             }
             case MIN_ACCEPT -> viewChanges.onAccept(received.as(MinAccept.class));
             case MIN_BEGIN -> viewChanges.onBegin(received.as(MinBegin.class));
+            case MIN_STARTS -> starts.onStarts(received.as(MinStarts.class).message());
             case MIN_STATUS -> statuses.onStatus(received.as(MinStatus.class));
             case FETCH_LOG -> statuses.onFetch(received.as(FetchLog.class));
             case FETCH_COMMITTED -> parts.backlog.onFetchCommitted(received.as(FetchCommitted.class), this);

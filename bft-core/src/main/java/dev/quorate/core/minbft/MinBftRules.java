@@ -14,11 +14,13 @@ import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
+import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.quorum.CertificateRules;
 import dev.quorate.core.quorum.QuorumSystem;
@@ -68,7 +70,9 @@ public final class MinBftRules implements MessageRules {
         } else if (message instanceof Checkpoint checkpoint) {
             return unless(isValid(checkpoint), RejectionReason.MALFORMED);
         } else if (message instanceof Stable stable) {
-            return unless(isValid(stable), RejectionReason.BAD_CERTIFICATE);
+            return unless(isValid(stable.certificate()), RejectionReason.BAD_CERTIFICATE);
+        } else if (message instanceof MinStarts starts) {
+            return unless(isValid(starts.certificate()), RejectionReason.BAD_CERTIFICATE);
         } else if (message instanceof Handover handover) {
             return unless(
                     CertificateRules.proves(handover, quorum, checkpointInterval), RejectionReason.BAD_CERTIFICATE);
@@ -86,7 +90,7 @@ public final class MinBftRules implements MessageRules {
 
     @Override
     public boolean orders(MessageType type) {
-        return type == MessageType.REJOIN || type == MessageType.STABLE;
+        return type == MessageType.REJOIN || type == MessageType.MIN_STARTS || type == MessageType.STABLE;
     }
 
     /** Its incarnation is the epoch of its USIG. */
@@ -152,11 +156,9 @@ public final class MinBftRules implements MessageRules {
                 .orElse(true);
     }
 
-    private boolean isValid(Stable stable) {
-        return stable.certificate().checkpoints().size() >= quorum
-                && CertificateRules.proves(stable.certificate(), checkpointInterval)
-                && stable.certificate().checkpoints().stream()
-                        .map(Signed::message)
-                        .allMatch(this::isValid);
+    private boolean isValid(StableCertificate certificate) {
+        return certificate.checkpoints().size() >= quorum
+                && CertificateRules.proves(certificate, checkpointInterval)
+                && certificate.checkpoints().stream().map(Signed::message).allMatch(this::isValid);
     }
 }

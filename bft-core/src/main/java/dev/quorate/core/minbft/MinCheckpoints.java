@@ -72,9 +72,9 @@ final class MinCheckpoints extends Checkpoints {
     /**
      * The certificate that moves the starts of the streams furthest.
      *
-     * @param left how many votes of one replica a certificate would leave
+     * @param gain how far a certificate would move them
      */
-    StableCertificate best(ToLongFunction<StableCertificate> left) {
-        return proofs().stream().min(Comparator.comparingLong(left)).orElseThrow();
+    StableCertificate best(ToLongFunction<StableCertificate> gain) {
+        return proofs().stream().max(Comparator.comparingLong(gain)).orElseThrow();
     }
 }

@@ -1,24 +1,31 @@
 package dev.quorate.core.minbft;
 
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Batch;
-import dev.quorate.core.message.Stable;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.smr.BackOff;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.replica.ReplicaParts;
+import dev.quorate.core.smr.replica.Retransmission;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Verified;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * Garbage collection (Veronese et al. 2013, section 4.4; rules 9 to 11 of docs/minbft.md). Once in a window the primary orders
- * CHECKPOINTs that say where the streams start. Replicas forget what lies before, and replace a primary that leaves them too much.
+ * CHECKPOINTs that say where the streams start, and replicas forget what lies before. A replica that knows much better CHECKPOINTs
+ * asks to have them ordered, and all replicas time that like a request.
+ *
+ * <p>Bound: one certificate of each replica waits. The primary orders at most one for each replica in a status interval.
  */
 final class OrderedStarts {
-    /** The primary waits for better starts if these leave more windows of a replica's votes than this. */
-    private static final int PRIMARY_WINDOWS = 4;
-    /** The primary waits for better starts for at most this many status intervals. */
-    private static final int MOST_TICKS = 5;
-    /** A backup suspects the primary if more windows of votes are left than this. */
-    private static final int BACKUP_WINDOWS = 8;
+    /** A certificate is overdue if it moves a start by more than so many windows. */
+    private static final int OVERDUE_WINDOWS = 4;
 
     private final ReplicaParts parts;
     private final MinCheckpoints checkpoints;
@@ -26,7 +33,23 @@ final class OrderedStarts {
     private final Streams streams;
     private final OldCopy oldCopy;
     private final SequenceNumber begin;
-    private int ticks;
+
+    /** The certificates that replicas want ordered, oldest first. They are dropped only at a tick. */
+    private final Map<ReplicaId, StableCertificate> wanted = new LinkedHashMap<>();
+    /** The one that this replica has sent and is timing in this view; null if there is none. */
+    private StableCertificate awaited;
+    /** For how many ticks the primary has ordered other things meanwhile. */
+    private long ticks;
+
+    private final BackOff repeating;
+    private SequenceNumber scheduledBefore = SequenceNumber.ZERO;
+
+    /** Where this replica proposed starts last in this view. */
+    private SequenceNumber proposedAt = SequenceNumber.ZERO;
+    /** The stable checkpoint when it last proposed its own certificate. */
+    private SequenceNumber ownAt = SequenceNumber.ZERO;
+    /** The stable checkpoint when it last found nothing to propose; null if it has to look again. Looking takes time. */
+    private SequenceNumber nothingAt;
 
     OrderedStarts(ReplicaParts parts, Streams streams, OldCopy oldCopy) {
         this.parts = parts;
@@ -35,68 +58,90 @@ final class OrderedStarts {
         this.streams = streams;
         this.oldCopy = oldCopy;
         this.begin = parts.epochEnd.begin().sequenceNumber();
+        this.repeating = new BackOff(Retransmission.idleTicks(parts));
         checkpoints.set(streams::positionsAfter);
     }
 
-    private boolean isReserved(SequenceNumber at) {
-        return at.value() % parts.window.length() == 1;
+    /** Replicas with the same state decide alike. So the primary orders whatever a correct backup waits for. */
+    private boolean isOverdue(StableCertificate certificate) {
+        return replicated.gain(certificate) > OVERDUE_WINDOWS * parts.window.length();
+    }
+
+    /** This replica's certificate that moves a start furthest; empty if none moves any. */
+    private Optional<StableCertificate> best() {
+        return Optional.of(checkpoints.best(replicated::gain)).filter(best -> replicated.gain(best) > 0);
+    }
+
+    /** A replica asks to have starts ordered. */
+    void onStarts(MinStarts starts) {
+        if (wanted.putIfAbsent(starts.replica(), starts.certificate()) == null) {
+            nothingAt = null;
+        }
+    }
+
+    void onEntered() {
+        awaited = null;
+        proposedAt = SequenceNumber.ZERO;
     }
 
     // --- the primary
 
-    /** The batch that orders the starts, if {@code at} is the position for it. */
+    /** The starts to propose at {@code at}, if any. The last ones have to execute first: they may leave nothing to do. */
     Optional<Batch> batchAt(SequenceNumber at) {
-        return isDue(at)
-                ? Optional.of(Batches.of(parts.sealer.seal(new Stable(parts.self, checkpoints.best(this::votesLeft)))))
-                : Optional.empty();
-    }
-
-    /** Faulty replicas may name useless starts. Then the primary waits a while for the CHECKPOINTs of correct ones. */
-    boolean mayPropose(SequenceNumber at) {
-        if (!streams.areKnown()) {
-            return false; // It may have proposed something else there before a restart.
+        SequenceNumber stable = parts.window.low();
+        if (stable.equals(nothingAt) || proposedAt.isAfter(parts.execution.scheduled())) {
+            return Optional.empty();
         }
-        boolean waits =
-                isDue(at) && votesLeft(checkpoints.best(this::votesLeft)) > PRIMARY_WINDOWS * parts.window.length();
-        if (!waits) {
-            ticks = 0;
+        Optional<StableCertificate> next =
+                wanted.values().stream().filter(this::isOverdue).findFirst();
+        if (next.isEmpty() && !ownAt.plus(parts.window.length()).isAfter(stable)) {
+            next = best();
+            ownAt = next.isPresent() ? stable : ownAt;
         }
-        return !waits || ticks > MOST_TICKS;
+        if (next.isEmpty()) {
+            nothingAt = stable;
+            return Optional.empty();
+        }
+        proposedAt = at;
+        return Optional.of(Batches.of(seal(next.get())));
     }
 
-    private boolean isDue(SequenceNumber at) {
-        return isReserved(at)
-                && parts.window.low().isAfter(begin)
-                && replicated.at(stableAndStored()).isPresent();
-    }
-
-    private long votesLeft(StableCertificate certificate) {
-        return streams.votesFrom(replicated.with(certificate));
-    }
-
-    void onTick() {
-        ticks++;
-    }
-
-    void onEntered() {
-        ticks = 0;
+    private Verified<MinStarts> seal(StableCertificate certificate) {
+        return parts.sealer.seal(new MinStarts(parts.self, certificate));
     }
 
     // --- backups
 
-    /**
-     * Whether the primary orders starts where it should, and useful ones. In the first window of an epoch there are none. A replica
-     * that is behind has not moved its starts yet, which is not the primary's fault.
-     */
-    boolean accepts(SequenceNumber at, Batch batch) {
-        if (!isReserved(at) || !at.isAfter(begin.plus(parts.window.length()))) {
-            return true;
+    /** A status interval has passed. A replica that is behind has not moved its starts yet, so it asks for nothing. */
+    void onTick() {
+        boolean hasMoved = parts.execution.scheduled().isAfter(scheduledBefore);
+        scheduledBefore = parts.execution.scheduled();
+        nothingAt = null;
+        wanted.values().removeIf(certificate -> !isOverdue(certificate));
+        if (parts.permits(Mode.Permission.BLAME)) {
+            best().filter(this::isOverdue).ifPresent(own -> wanted.putIfAbsent(parts.self, own));
+            if (!wanted.isEmpty() && !parts.isPrimary() && parts.synchronizer.isActive()) {
+                await(wanted.values().iterator().next(), hasMoved);
+            }
         }
-        int ofPrimary = streams.of(parts.primary()).sender.votes() - 1; // Without this proposal.
-        boolean leavesTooMuch =
-                Math.max(streams.own().sender.votes(), ofPrimary) > BACKUP_WINDOWS * parts.window.length();
-        return batch.ofReplica().flatMap(StreamStarts::certificateIn).isPresent()
-                && !(leavesTooMuch && parts.hasScheduledStable());
+    }
+
+    /**
+     * Sends a certificate in this replica's own name, because a faulty replica may have hidden it from the primary. Streams grow
+     * only while batches are ordered, so other time does not count.
+     */
+    private void await(StableCertificate oldest, boolean hasMoved) {
+        boolean isNew = !oldest.equals(awaited);
+        awaited = oldest;
+        if (isNew) {
+            ticks = 0;
+        } else if (hasMoved) {
+            ticks++;
+        }
+        if (repeating.isDue(isNew)) {
+            parts.effects.add(new Effect.Broadcast(seal(oldest)));
+        }
+        parts.synchronizer.onWaited(ticks, "the starts of the streams");
     }
 
     // --- all replicas

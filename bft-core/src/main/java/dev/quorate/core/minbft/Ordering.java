@@ -13,6 +13,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.execution.PositionLog;
 import dev.quorate.core.smr.replica.ProposedBytes;
+import dev.quorate.core.smr.replica.Proposer;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.replica.ValuesCheck;
 import dev.quorate.core.wire.Verified;
@@ -24,7 +25,7 @@ import java.util.function.Function;
  * The two phases that order a batch (Veronese et al. 2013, section 4.2). The primary's PREPARE is its own vote. A batch is
  * committed when a quorum has voted for one PREPARE. A replica counts votes of all views, but votes only in its own.
  */
-final class Ordering {
+final class Ordering implements Proposer.Ordering {
     private final ReplicaParts parts;
     private final PositionLog<MinSlot> log;
     private final Function<View, Optional<Beginning>> beginnings;
@@ -60,7 +61,8 @@ final class Ordering {
      * The primary proposes {@code batch} at {@code at}. If that would skip a position, the others have moved on without this
      * primary, and it gives up the view.
      */
-    void propose(SequenceNumber at, Batch batch) {
+    @Override
+    public void propose(SequenceNumber at, Batch batch) {
         View view = parts.view();
         if (!at.equals(proposed(view).next())) {
             parts.synchronizer.suspect("the others have gone on without it");
@@ -69,6 +71,17 @@ final class Ordering {
         MinPrepare prepare = new MinPrepare(parts.self, view, at, batch.digest(), 0, Optional.of(batch));
         noteProposed(prepare);
         streams.say(() -> prepare);
+    }
+
+    /** Until the streams are known, this replica may have proposed something else before a restart. */
+    @Override
+    public boolean isReady() {
+        return streams.areKnown();
+    }
+
+    @Override
+    public Optional<Batch> ownBatch(SequenceNumber at) {
+        return starts.batchAt(at);
     }
 
     /** This replica has proposed a batch, now or before a restart. */
@@ -133,10 +146,6 @@ final class Ordering {
             return;
         }
         Batch batch = inView.proposal.message().batch().orElseThrow();
-        if (!isProposedAgain(slot.sequenceNumber, view) && !starts.accepts(slot.sequenceNumber, batch)) {
-            parts.synchronizer.suspect("it does not say from where on the streams matter");
-            return;
-        }
         // A committed batch is accepted as it is. After an outage, its time may be long past.
         boolean known = batch.digest().equals(slot.decided);
         ValuesCheck.Verdict verdict = known

@@ -41,8 +41,6 @@ final class Sender {
     /** The positions at which the sender voted in its view, up to a window below the highest one. */
     private final NavigableSet<SequenceNumber> voted = new TreeSet<>();
 
-    private int votes;
-
     Sender(MinParts rules, long window) {
         this.rules = rules;
         this.window = window;
@@ -71,11 +69,6 @@ final class Sender {
     /** The last position that the sender proposed in its view. */
     Optional<SequenceNumber> proposed() {
         return Optional.ofNullable(proposed);
-    }
-
-    /** How many votes of its view are remembered. */
-    int votes() {
-        return votes;
     }
 
     // --- which messages count
@@ -161,7 +154,6 @@ final class Sender {
             newViewCounter = counter;
         } else {
             SequenceNumber at = MinMessages.positionOf(said).orElseThrow();
-            votes++;
             if (said instanceof MinPrepare) {
                 proposed = at;
                 demanded = beginning.map(Beginning::high).orElse(SequenceNumber.ZERO);
@@ -171,13 +163,6 @@ final class Sender {
                     voted.pollFirst();
                 }
             }
-        }
-    }
-
-    /** A message that counted is not remembered any more. */
-    void forget(ReplicaMessage said) {
-        if (MinMessages.positionOf(said).isPresent() && MinMessages.viewOf(said).equals(view)) {
-            votes--;
         }
     }
 
@@ -212,6 +197,5 @@ final class Sender {
         newView = Optional.empty();
         proposed = null;
         voted.clear();
-        votes = 0;
     }
 }

@@ -85,10 +85,15 @@ final class Stream {
         return Optional.ofNullable(handled != null ? handled : waiting.at(counter));
     }
 
-    /** All messages that this replica holds. */
-    List<Verified<? extends ReplicaMessage>> held() {
+    /**
+     * The messages that have to outlast a restart or an epoch: those that were handled. Those that wait can be fetched again,
+     * unless they are this replica's own, which may exist nowhere else.
+     */
+    List<Verified<? extends ReplicaMessage>> lasting() {
         List<Verified<? extends ReplicaMessage>> all = new ArrayList<>(log.values());
-        all.addAll(waiting.all());
+        if (isOwn) {
+            all.addAll(waiting.all());
+        }
         return all;
     }
 
@@ -166,25 +171,11 @@ final class Stream {
 
     /** The votes that count, for positions above {@code low}. */
     List<Vote> votesAfter(SequenceNumber low) {
-        return votesIn(log).stream()
-                .filter(vote -> vote.prepare().sequenceNumber().isAfter(low))
-                .toList();
-    }
-
-    /** How many votes of its view would be remembered if it began at {@code place}. */
-    long votesFrom(long place) {
-        return votesIn(log.tailMap(place, true)).stream()
-                .filter(vote -> vote.prepare().view().equals(sender.view()))
-                .count();
-    }
-
-    private List<Vote> votesIn(Map<Long, Verified<? extends ReplicaMessage>> handled) {
         List<Vote> votes = new ArrayList<>();
-        handled.forEach((counter, said) -> {
-            if (!idle.contains(counter)) {
-                Vote.in(said.message(), counter).ifPresent(votes::add);
-            }
-        });
+        log.forEach((counter, said) -> Vote.in(said.message(), counter)
+                .filter(vote -> !idle.contains(counter)
+                        && vote.prepare().sequenceNumber().isAfter(low))
+                .ifPresent(votes::add));
         return votes;
     }
 
@@ -226,7 +217,6 @@ final class Stream {
         forgotten.forEach((counter, said) -> {
             if (!idle.remove(counter)) {
                 leftBeforeStart = leftBy(said).or(() -> leftBeforeStart);
-                sender.forget(said.message());
             }
         });
         forgotten.clear();

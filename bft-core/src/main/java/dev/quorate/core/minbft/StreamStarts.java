@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
@@ -23,11 +24,12 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Where the streams of MinBFT start: replicated state, so that all replicas with the same state start them at the same places.
- * Once in a window the primary orders a certificate whose signers name these places. Of {@code f+1} signers, one is correct.
+ * The primary orders certificates whose signers name these places. Of {@code f+1} signers, one is correct.
  *
  * <p>Bound: one for each checkpoint of a window.
  */
@@ -96,12 +98,18 @@ public final class StreamStarts implements ProtocolState {
 
     /** The certificate that an ordered message holds, if any. */
     static Optional<StableCertificate> certificateIn(ReplicaMessage ordered) {
+        if (ordered instanceof MinStarts starts) {
+            return Optional.of(starts.certificate());
+        }
         return ordered instanceof Stable stable ? Optional.of(stable.certificate()) : Optional.empty();
     }
 
     @Override
     public void execute(ReplicaMessage ordered) {
-        certificateIn(ordered).ifPresent(this::execute);
+        certificateIn(ordered)
+                .filter(certificate -> ordered instanceof MinStarts
+                        || (current != null && certificate.sequenceNumber().isAfter(current.after())))
+                .ifPresent(this::execute);
     }
 
     void execute(StableCertificate certificate) {
@@ -110,9 +118,26 @@ public final class StreamStarts implements ProtocolState {
         }
     }
 
-    /** The starts that executing a certificate would produce. To be called only if this replica has a state. */
+    /** By how many messages a certificate would move the start that it moves furthest; 0 if this replica has no state. */
+    long gain(StableCertificate certificate) {
+        if (current == null) {
+            return 0;
+        }
+        List<StreamPosition> later = with(certificate).positions();
+        return IntStream.range(0, later.size())
+                .mapToLong(
+                        i -> later.get(i).counter() - current.positions().get(i).counter())
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * The starts that executing a certificate would produce. An older one counts, too. Otherwise a useless certificate for each
+     * checkpoint could keep all good ones out. To be called only if this replica has a state.
+     */
     Starts with(StableCertificate certificate) {
-        if (!certificate.sequenceNumber().isAfter(current.after())) {
+        SequenceNumber at = certificate.sequenceNumber();
+        if (!at.isAfter(config.epoch().begin())) {
             return current;
         }
         List<Checkpoint> signers =
@@ -130,7 +155,7 @@ public final class StreamStarts implements ProtocolState {
             StreamPosition now = start(of, signers, weakQuorum);
             further.add(now.counter() > before.counter() ? now : before);
         }
-        return new Starts(certificate.sequenceNumber(), further, lastViews);
+        return new Starts(at.isAfter(current.after()) ? at : current.after(), further, lastViews);
     }
 
     /**

@@ -37,8 +37,8 @@ final class Streams {
         void onWrong(Verified<? extends ReplicaMessage> message);
     }
 
-    /** While this replica is behind, a stream may hold so many windows of votes: twice as many as make a primary suspect. */
-    private static final long MOST_VOTES_WHILE_BEHIND = 16;
+    /** While this replica is behind, a stream may hold so many windows of messages. */
+    private static final long WINDOWS_WHILE_BEHIND = 16;
 
     private final ReplicaParts parts;
     private final Function<View, Optional<Beginning>> beginnings;
@@ -215,7 +215,7 @@ final class Streams {
     private boolean mustCatchUp(Stream stream) {
         return stream != own()
                 && !parts.hasScheduledStable()
-                && stream.log.size() > MOST_VOTES_WHILE_BEHIND * parts.window.length();
+                && stream.log.size() > WINDOWS_WHILE_BEHIND * parts.window.length();
     }
 
     /**
@@ -294,7 +294,7 @@ final class Streams {
 
     /** This replica has the state to which these starts belong, so it can forget everything before them. */
     void startFrom(Starts from, boolean beginsEpoch) {
-        if (starts != null && !from.after().isAfter(starts.after())) {
+        if (starts != null && (from.equals(starts) || starts.after().isAfter(from.after()))) {
             return;
         }
         boolean isFirst = starts == null && beginsEpoch;
@@ -310,15 +310,6 @@ final class Streams {
             }
         }
         drain();
-    }
-
-    /** The largest number of votes of one replica that would be left with these starts. */
-    long votesFrom(Starts later) {
-        return streams.stream()
-                .mapToLong(stream -> stream.votesFrom(
-                        later.positions().get(stream.of.value()).counter()))
-                .max()
-                .orElse(0);
     }
 
     /** The lowest view of which a vote is remembered. */
@@ -369,7 +360,7 @@ final class Streams {
      */
     void persistAgain() {
         for (Stream stream : streams) {
-            (stream == own() ? stream.held() : stream.log.values()).forEach(this::persistIfGone);
+            stream.lasting().forEach(this::persistIfGone);
         }
         // This may be the only record of the USIG's counter.
         newestOwn.ifPresent(this::persistIfGone);
@@ -403,7 +394,7 @@ final class Streams {
     }
 
     /**
-     * What the next epoch has to know of the streams: the same messages, as PASTs. A replica that gets a new USIG begins a new
+     * What the next epoch has to know of the streams: their lasting messages, as PASTs. A replica that gets a new USIG begins a new
      * stream.
      */
     List<Verified<? extends Message>> past(ClusterConfig config, ClusterConfig next) {
@@ -416,7 +407,7 @@ final class Streams {
             }
             ReplicaId id = later.get().id();
             long usig = next.usig().orElseThrow().identity(id).epoch();
-            List<Verified<? extends ReplicaMessage>> said = stream.held();
+            List<Verified<? extends ReplicaMessage>> said = stream.lasting();
             if (stream.of.equals(parts.self)) {
                 newestOwn.filter(newest -> newest.ui().place() < stream.start()).ifPresent(said::add);
             }

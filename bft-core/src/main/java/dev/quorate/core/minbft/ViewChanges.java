@@ -97,7 +97,7 @@ final class ViewChanges {
 
     /** This replica has left for {@code view}. */
     void leftFor(View view) {
-        boolean isNew = streams.own().held().stream()
+        boolean isNew = streams.own().lasting().stream()
                 .allMatch(before -> view.compareTo(MinMessages.viewOf(before.message())) > 0);
         if (isNew
                 && view.compareTo(said) > 0

@@ -99,6 +99,7 @@ public final class PbftRules implements MessageRules {
                     MIN_ACCEPT,
                     MIN_BEGIN,
                     MIN_PAST,
+                    MIN_STARTS,
                     MIN_STATUS,
                     FETCH_LOG -> true;
             default -> false;

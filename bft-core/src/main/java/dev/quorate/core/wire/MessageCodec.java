@@ -24,6 +24,7 @@ import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MessageVisitor;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ProposedValues;
@@ -151,6 +152,10 @@ final class MessageCodec {
                 case MIN_NEW_VIEW -> MinCodec.newView(envelope.sender(), Wire.MinNewView.parseFrom(payload), bounds);
                 case MIN_ACCEPT -> MinCodec.accept(envelope.sender(), Wire.MinAccept.parseFrom(payload));
                 case MIN_BEGIN -> MinCodec.begin(envelope.sender(), Wire.MinBegin.parseFrom(payload), bounds);
+                case MIN_STARTS ->
+                    new MinStarts(
+                            new ReplicaId(envelope.sender()),
+                            CertificateCodec.stable(Wire.StableCertificate.parseFrom(payload), bounds));
                 case MIN_PAST -> MinCodec.past(envelope.sender(), Wire.MinPast.parseFrom(payload));
                 case MIN_STATUS -> MinCodec.status(envelope.sender(), Wire.MinStatus.parseFrom(payload), bounds);
                 case FETCH_LOG -> MinCodec.fetchLog(envelope.sender(), Wire.FetchLog.parseFrom(payload));

@@ -21,6 +21,7 @@ import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
@@ -256,10 +257,9 @@ public final class MessageValidator {
         } else if (message instanceof Checkpoint checkpoint) {
             requireQuotedUis(checkpoint);
         } else if (message instanceof Stable stable) {
-            requireSignatures(stable.certificate(), epoch);
-            for (Signed<Checkpoint> checkpoint : stable.certificate().checkpoints()) {
-                requireQuotedUis(checkpoint.message());
-            }
+            requireSignaturesAndUis(stable.certificate());
+        } else if (message instanceof MinStarts starts) {
+            requireSignaturesAndUis(starts.certificate());
         } else if (message instanceof MinCommit commit) {
             requireUi(commit.prepare(), commit.prepareUi());
         } else if (message instanceof MinBegin begin) {
@@ -280,6 +280,13 @@ public final class MessageValidator {
                     RejectionReason.BAD_CERTIFICATE,
                     "REJOIN with a USIG that its last one does not vouch for, or that is too many epochs ahead: an"
                             + " administrator has to name the new one in a change of the configuration");
+        }
+    }
+
+    private void requireSignaturesAndUis(StableCertificate certificate) throws RejectedException {
+        requireSignatures(certificate, epoch);
+        for (Signed<Checkpoint> checkpoint : certificate.checkpoints()) {
+            requireQuotedUis(checkpoint.message());
         }
     }
 
@@ -334,7 +341,7 @@ public final class MessageValidator {
                     case NEW_VIEW -> sizes.newView();
                     case STATE_PART -> sizes.statePart();
                     case CHECKPOINT -> sizes.checkpoint();
-                    case STABLE -> sizes.stable();
+                    case STABLE, MIN_STARTS -> sizes.stable();
                     case HANDOVER -> sizes.handover();
                     case REJOIN -> Rejoin.MAX_USIG_BYTES;
                     case MIN_COMMIT -> sizes.quotedUi();
@@ -436,7 +443,10 @@ public final class MessageValidator {
     }
 
     private static boolean isForBatches(MessageType type) {
-        return type == MessageType.REQUEST || type == MessageType.REJOIN || type == MessageType.STABLE;
+        return switch (type) {
+            case REQUEST, REJOIN, MIN_STARTS, STABLE -> true;
+            default -> false;
+        };
     }
 
     private Nested nested(Bytes frame) throws RejectedException {

@@ -25,6 +25,7 @@ import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
@@ -122,6 +123,11 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
     @Override
     public MessageLite visit(MinBegin begin) {
         return MinCodec.write(begin);
+    }
+
+    @Override
+    public MessageLite visit(MinStarts starts) {
+        return CertificateCodec.write(starts.certificate());
     }
 
     @Override

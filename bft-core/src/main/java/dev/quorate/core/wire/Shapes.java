@@ -90,7 +90,7 @@ final class Shapes {
             case FETCH_STATE -> FETCH_STATE;
             case STATE_PART -> STATE_PART;
             case FETCH_BATCH, BATCH_BODY -> BATCH_REFERENCE;
-            case STABLE -> STABLE_CERTIFICATE;
+            case STABLE, MIN_STARTS -> STABLE_CERTIFICATE;
             case HANDOVER -> HANDOVER;
             case MIN_PREPARE -> MIN_PREPARE;
             case MIN_COMMIT -> MIN_COMMIT;

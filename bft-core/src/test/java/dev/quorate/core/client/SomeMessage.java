@@ -26,6 +26,7 @@ import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
@@ -77,6 +78,7 @@ final class SomeMessage {
             case MIN_NEW_VIEW -> new MinNewView(REPLICA, View.ZERO, ONE, List.of());
             case MIN_ACCEPT -> new MinAccept(REPLICA, View.ZERO, DIGEST);
             case MIN_BEGIN -> new MinBegin(REPLICA, new Beginning(View.ZERO, ONE, List.of()), List.of());
+            case MIN_STARTS -> new MinStarts(REPLICA, StableCertificate.INITIAL);
             case MIN_PAST -> new MinPast(REPLICA, Bytes.EMPTY);
             case MIN_STATUS -> new MinStatus(REPLICA, View.ZERO, false, ONE, ONE, List.of());
             case FETCH_LOG -> new FetchLog(REPLICA, REPLICA, 1);

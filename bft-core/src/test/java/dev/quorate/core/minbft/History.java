@@ -16,6 +16,7 @@ import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
@@ -179,7 +180,8 @@ abstract class History {
     @SafeVarargs
     @SuppressWarnings("varargs")
     final Batch marks(Verified<Checkpoint>... signers) {
-        return Batches.of(stable(signers));
+        Stable stable = stable(signers).message();
+        return Batches.of(seal(new MinStarts(stable.replica(), stable.certificate())));
     }
 
     /** Of all streams, where they begin. */

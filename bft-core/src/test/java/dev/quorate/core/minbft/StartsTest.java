@@ -2,6 +2,8 @@ package dev.quorate.core.minbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -10,11 +12,13 @@ import dev.quorate.core.message.FetchLog;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
 import java.util.Optional;
@@ -72,23 +76,32 @@ final class StartsTest extends History {
         }
     }
 
-    @Test
-    void u6APrimaryThatDoesNotSayWhereStreamsBeginIsSuspected() {
+    /** It orders no starts, or only certificates in which its own CHECKPOINT keeps all streams from starting later. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void u6APrimaryThatDoesNotMoveTheStartsIsSuspectedAfterTheTimeout(boolean ordersUselessOnes) {
         beginAs(2, 3);
-        propose(Cluster.WINDOW + 1, fromTheBeginning(3), false);
+        int last = 5 * Cluster.WINDOW;
+        propose(last, fromTheBeginning(3), ordersUselessOnes);
+        tell(checkpoint(1, last, from(last + 1, 1, last + 1)));
+        Limits limits = cluster.first.limits();
 
-        assertThat(votes()).hasSize(Cluster.WINDOW);
-        assertThat(suspicions(0)).hasSize(1);
+        for (int tick = 0; tick < limits.get(Limit.VIEW_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL); tick++) {
+            cluster.tick(1);
+            proposeNullBatch(++last);
+        }
+        assertThat(said(self(), MinStarts.class)).hasSize(1);
+        assertThat(suspicions(0)).isEmpty();
+
+        cluster.tick(1);
+        assertThat(suspicions(0)).singleElement().asString().contains("starts");
     }
 
-    /** It orders certificates in which its own word keeps all streams from beginning later. */
-    @Test
-    void u6APrimaryThatHasEverythingKeptIsSuspectedAfterAWhile() {
-        beginAs(2, 3);
-        propose(10 * Cluster.WINDOW, fromTheBeginning(3), true);
-
-        assertThat(votes()).contains("0:65").doesNotContain("0:73");
-        assertThat(suspicions(0)).isNotEmpty();
+    private void proposeNullBatch(int at) {
+        tell(prepare(0, at, Batches.nullBatch()));
+        if (at % Cluster.INTERVAL == 0) {
+            tell(checkpoint(0, at, fromTheBeginning(3)));
+        }
     }
 
     /** It names messages that were never sent: whoever believed it would follow nobody any more, or stop as an old copy. */

@@ -12,7 +12,9 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.crypto.Bytes;
@@ -120,13 +122,26 @@ class StreamStartsTest {
     }
 
     @Test
-    @DisplayName("a stream never begins earlier again, and an old certificate moves nothing")
+    @DisplayName("a stream never starts earlier again, and an older certificate can still move it")
     void theStartOnlyMovesForward() {
         starts.execute(certificate(EIGHT, 20, 20, 20));
-        starts.execute(certificate(FOUR, 30, 30, 30));
+        starts.execute(new MinStarts(new ReplicaId(0), certificate(FOUR, 30, 30, 30)));
+        assertThat(starts.since(EIGHT).orElseThrow().after()).isEqualTo(EIGHT);
+
         starts.execute(certificate(new SequenceNumber(12), 10, 10, 10));
-        assertThat(start()).isEqualTo(at(20));
+
+        assertThat(start()).isEqualTo(at(30));
         assertThat(starts.since(EIGHT).orElseThrow().after()).isEqualTo(new SequenceNumber(12));
+    }
+
+    /** Earlier releases ordered STABLEs, and their logs have to replay to the same states. */
+    @Test
+    void aStableCountsOnlyIfItIsNewer() {
+        starts.execute(new Stable(new ReplicaId(0), certificate(EIGHT, 20, 20, 20)));
+        starts.execute(new Stable(new ReplicaId(0), certificate(EIGHT, 30, 30, 30)));
+        starts.execute(new Stable(new ReplicaId(0), certificate(FOUR, 40, 40, 40)));
+
+        assertThat(start()).isEqualTo(at(20));
     }
 
     /** A replica in a higher view votes in that one only: who does not know the view takes such a vote for a lie. */

@@ -38,6 +38,7 @@ import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
@@ -59,6 +60,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
+import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.pbft.PbftRules;
@@ -66,6 +68,7 @@ import dev.quorate.core.storage.Durability;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -164,7 +167,17 @@ final class WireFixture {
                         List.of(7L, 0L, 300L, 1L << 40)),
                 new FetchLog(replica(1), replica(2), 17),
                 new Rejoin(replica(1), 3, 1, Bytes.wrap(DIGEST.toArray()), Bytes.EMPTY),
-                handover(text("the next configuration")));
+                handover(text("the next configuration")),
+                starts());
+    }
+
+    static MinStarts starts() {
+        List<Signed<Checkpoint>> checkpoints = new ArrayList<>();
+        for (int i = 1; i < 4; i++) {
+            List<StreamPosition> streams = Collections.nCopies(4, new StreamPosition(7, Optional.empty()));
+            checkpoints.add(signed(i, new Checkpoint(replica(i), new SequenceNumber(256), DIGEST, streams)));
+        }
+        return new MinStarts(replica(2), new StableCertificate(checkpoints));
     }
 
     static Handover handover(Bytes configuration) {

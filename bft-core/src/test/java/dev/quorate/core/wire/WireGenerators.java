@@ -18,6 +18,7 @@ import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.Read;
@@ -113,6 +114,10 @@ final class WireGenerators {
             case MIN_NEW_VIEW -> MinGenerators.newViews();
             case MIN_ACCEPT -> MinGenerators.accepts();
             case MIN_BEGIN -> MinGenerators.begins();
+            case MIN_STARTS ->
+                replicas()
+                        .map(replica ->
+                                new MinStarts(replica, WireFixture.starts().certificate()));
             case MIN_PAST -> MinGenerators.pasts();
             case MIN_STATUS -> MinGenerators.statuses();
             case FETCH_LOG -> MinGenerators.logFetches();

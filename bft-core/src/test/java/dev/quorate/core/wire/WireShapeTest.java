@@ -33,7 +33,7 @@ class WireShapeTest {
                     case PRE_PREPARE, PREPARE, COMMIT -> Wire.Vote.getDescriptor();
                     case CHECKPOINT -> Wire.Checkpoint.getDescriptor();
                     case STATUS -> Wire.Status.getDescriptor();
-                    case STABLE -> Wire.StableCertificate.getDescriptor();
+                    case STABLE, MIN_STARTS -> Wire.StableCertificate.getDescriptor();
                     case HANDOVER -> Wire.Handover.getDescriptor();
                     case MIN_PREPARE -> Wire.MinPrepare.getDescriptor();
                     case MIN_COMMIT -> Wire.MinCommit.getDescriptor();

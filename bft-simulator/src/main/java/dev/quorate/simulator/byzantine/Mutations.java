@@ -21,6 +21,7 @@ import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
@@ -216,6 +217,8 @@ final class Mutations {
             return new MinAccept(sender, a.view(), a.beginning());
         } else if (message instanceof MinBegin b) {
             return new MinBegin(sender, b.beginning(), b.accepts());
+        } else if (message instanceof MinStarts s) {
+            return new MinStarts(sender, s.certificate());
         } else if (message instanceof MinPast p) {
             return new MinPast(sender, p.said());
         } else if (message instanceof MinStatus s) {

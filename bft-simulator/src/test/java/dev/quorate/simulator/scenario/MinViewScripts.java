@@ -204,7 +204,7 @@ public final class MinViewScripts {
     public static void v7TheNextPrimaryLacksTheStableCheckpoint(CoreFactory cores) {
         Scenario scenario = Scripts.tolerating(1, Protocol.MINBFT, cores)
                 .limit(Limit.CHECKPOINT_INTERVAL, 4)
-                .limit(Limit.WINDOW, 16)
+                .limit(Limit.WINDOW, 12)
                 .limit(Limit.MAX_BATCH_REQUESTS, 1)
                 .start();
         scenario.lose(Flow.of(Stable.class).to(2));
@@ -212,16 +212,10 @@ public final class MinViewScripts {
                         Checkpoint.class,
                         checkpoint -> checkpoint.sequenceNumber().value() > 12)
                 .to(2));
-        // So that the streams begin where the others were when they vouched for 12.
-        scenario.lose(Flow.of(
-                        Checkpoint.class,
-                        checkpoint -> checkpoint.sequenceNumber().value() == 16)
-                .to(0));
+        // The primary orders starts after one window, so the streams start where they were at 12.
         ScriptedClient client = scenario.client(0);
-        for (int atOnce : List.of(8, 8, 1, 1, 1, 1, 1, 1, 1)) {
-            for (int i = 0; i < atOnce; i++) {
-                client.invoke("add x 1");
-            }
+        for (int i = 0; i < 21; i++) {
+            client.invoke("add x 1");
             scenario.runUntil(client::isIdle, LATER);
         }
         scenario.runUntil(() -> scenario.status(1).stable().value() == 20, LATER);
@@ -230,6 +224,6 @@ public final class MinViewScripts {
         scenario.lose(Flow.all().across(0));
         client.invoke("add x 1");
         scenario.runUntil(client::isIdle, LATER);
-        assertThat(client.results()).containsEntry(24L, "24");
+        assertThat(client.results()).containsEntry(22L, "22");
     }
 }

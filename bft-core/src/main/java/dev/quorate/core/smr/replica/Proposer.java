@@ -16,8 +16,6 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Makes batches of waiting requests, at the primary. Batches form by themselves: the first request goes out at once,
@@ -32,6 +30,16 @@ public final class Proposer {
     public interface Ordering {
         /** The primary proposes {@code batch} at {@code at}. */
         void propose(SequenceNumber at, Batch batch);
+
+        /** Whether the primary knows all that it has proposed in this view, so that it may go on. */
+        default boolean isReady() {
+            return true;
+        }
+
+        /** A batch that the protocol itself needs ordered. It is proposed at {@code at}, before any that waits. */
+        default Optional<Batch> ownBatch(SequenceNumber at) {
+            return Optional.empty();
+        }
     }
 
     /** Requests for which the service has been asked to predict. */
@@ -52,11 +60,6 @@ public final class Proposer {
     private boolean hasFilled;
     /** The REJOIN that was proposed last in this view. */
     private Optional<Verified<Rejoin>> lastRejoin = Optional.empty();
-    /** The batch that a position is reserved for, if any. */
-    private Function<SequenceNumber, Optional<Batch>> fixed = at -> Optional.empty();
-
-    private Predicate<SequenceNumber> isReady = at -> true;
-
     /**
      * @param predicts whether the service predicts
      * @param proposed what {@code ordering} has proposed
@@ -71,17 +74,6 @@ public final class Proposer {
         this.maxBytes = limits.get(Limit.MAX_BATCH_BYTES);
         // Never more than a window above what is executed: beyond that, it is not known who has rejoined.
         this.pipeline = new Pipeline(Math.min(limits.get(Limit.PIPELINE_DEPTH), limits.get(Limit.WINDOW)));
-    }
-
-    /**
-     * Reserves some positions for fixed batches.
-     *
-     * @param what the batch for each position, if any
-     * @param whether tests that the batch is available, so that this replica may propose at a position
-     */
-    public void set(Function<SequenceNumber, Optional<Batch>> what, Predicate<SequenceNumber> whether) {
-        fixed = what;
-        isReady = whether;
     }
 
     /** A new view has begun with proposals up to {@code last}, or another state was installed. */
@@ -103,11 +95,11 @@ public final class Proposer {
 
     /** Proposes whatever waits, as far as the pipeline and the window reach. */
     public void proposeWaiting() {
+        if (asked == null && mayFill()) {
+            ordering.ownBatch(lastProposed.next()).ifPresent(this::propose);
+        }
         Optional<Verified<Rejoin>> rejoin = parts.rejoins.next();
         while (asked == null && rejoin.isPresent() && !rejoin.equals(lastRejoin) && mayPropose()) {
-            if (proposeFixed()) {
-                continue;
-            }
             if (!hasRoom()) {
                 propose(Batches.nullBatch());
                 continue;
@@ -119,9 +111,6 @@ public final class Proposer {
         boolean hurries =
                 parts.epochEnd.needsMoreThan(lastProposed) && (!hasFilled || !parts.epochEnd.isFarFrom(lastProposed));
         while (asked == null && parts.pool.hasReady() && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
-            if (proposeFixed()) {
-                continue;
-            }
             if (!hasRoom()) {
                 propose(Batches.nullBatch());
                 continue;
@@ -138,26 +127,13 @@ public final class Proposer {
         }
         while (asked == null && hurries && parts.epochEnd.needsMoreThan(lastProposed) && mayFill()) {
             hasFilled = true;
-            fill();
+            propose(Batches.nullBatch());
         }
     }
 
     /** A status interval has passed. */
     void onTick() {
         hasFilled = false;
-    }
-
-    /** Proposes the batch that the next position is reserved for, if any. */
-    private boolean proposeFixed() {
-        Optional<Batch> due = fixed.apply(lastProposed.next());
-        due.ifPresent(this::propose);
-        return due.isPresent();
-    }
-
-    private void fill() {
-        if (!proposeFixed()) {
-            propose(Batches.nullBatch());
-        }
     }
 
     private boolean mayPropose() {
@@ -183,7 +159,7 @@ public final class Proposer {
                 && openProposals() < depth
                 && parts.window.contains(lastProposed.next())
                 && !parts.epochEnd.isBelow(lastProposed.next())
-                && isReady.test(lastProposed.next());
+                && ordering.isReady();
     }
 
     /** Proposes the requests once the service has predicted something for them. */

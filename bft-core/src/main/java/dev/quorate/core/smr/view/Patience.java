@@ -54,7 +54,12 @@ final class Patience {
     /** A status interval has passed, and the oldest request has waited for {@code oldestWaiting} of them. */
     void onTick(long oldestWaiting) {
         ticksSinceBatch++;
-        longestWait = Math.max(longestWait, oldestWaiting);
+        onWaited(oldestWaiting);
+    }
+
+    /** Something has waited so many ticks to be ordered. */
+    void onWaited(long ticks) {
+        longestWait = Math.max(longestWait, ticks);
     }
 
     /** The time has run out: for the NEW-VIEW, or for the request that has waited longest. */

@@ -319,6 +319,14 @@ public final class Synchronizer {
         }
     }
 
+    /** Something other than a request has waited so many ticks to be ordered. It is timed like one. */
+    public void onWaited(long ticks, String what) {
+        patience.onWaited(ticks);
+        if (phase == Phase.ACTIVE && ticks >= patience.ticks()) {
+            runOut("it has not ordered " + what + " for " + patience.ticks() + " intervals");
+        }
+    }
+
     /** A batch has been executed. */
     public void onProgress() {
         patience.onBatch();
