@@ -3,9 +3,11 @@ package dev.quorate.core;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.crypto.PublicKey;
+import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,7 +151,11 @@ public final class ClusterChange {
         return this;
     }
 
-    /** Sets the MinBFT trusted counter of the replica with that number. The counter must never have been used. */
+    /**
+     * Sets the MinBFT trusted counter of the replica with that number. The counter must never have been used, or no other replica
+     * gets that replica's votes. {@link #next} can refuse only those that the configuration in force names. If the counters from
+     * before a period of PBFT are named again, the cluster stops for good.
+     */
     public ClusterChange usig(int number, UsigIdentity identity) {
         usigs.put(number, identity);
         return this;
@@ -229,7 +235,30 @@ public final class ClusterChange {
         requireSuccessor(inForce, next);
         require(!clients.isEmpty(), "at least one client has to stay: only clients can send the next change");
         members.forEach(replica -> requireFreeAddress(replica, next));
+        next.usig().ifPresent(named -> members.forEach(replica -> requireUnused(replica, named)));
         return next;
+    }
+
+    /**
+     * The others expect a new trusted counter to begin at 1. If it was used, they wait for ever for its first messages. Only new
+     * ones are checked, because a faulty replica may have rejoined with the identity of another one's.
+     */
+    private void requireUnused(ReplicaInfo replica, UsigConfig next) {
+        UsigIdentity named = next.identity(replica.id());
+        boolean keepsIt = inForce.replicaNumbered(replica.number())
+                .flatMap(before -> inForce.usig().map(known -> known.identity(before.id())))
+                .filter(named::equals)
+                .isPresent();
+        require(
+                keepsIt
+                        || (!identities(inForce).contains(named)
+                                && Collections.frequency(next.identities(), named) == 1),
+                "replica " + replica.number()
+                        + " cannot have the same USIG as another replica has or had: make a new one for it");
+    }
+
+    private static List<UsigIdentity> identities(ClusterConfig config) {
+        return config.usig().map(UsigConfig::identities).orElse(List.of());
     }
 
     /**
@@ -289,6 +318,12 @@ public final class ClusterChange {
                     .ifPresent(before -> requireNewer(
                             inForce.usig().get().identity(before.id()),
                             next.usig().get().identity(replica.id())));
+        }
+        for (UsigIdentity usig : identities(next)) {
+            require(
+                    usig.epoch() <= UniqueIdentifier.MAX_EPOCH,
+                    "a trusted counter can have an epoch of at most " + UniqueIdentifier.MAX_EPOCH + ", not "
+                            + usig.epoch());
         }
         // Whoever waits for a larger operation would wait for ever, and its session with it.
         for (Limit size : List.of(Limit.MAX_OPERATION_BYTES, Limit.MAX_RESULT_BYTES)) {

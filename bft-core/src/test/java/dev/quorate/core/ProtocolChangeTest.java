@@ -119,6 +119,36 @@ class ProtocolChangeTest {
         assertThat(change.usig(2, usig("card", 2, 2)).next().usig()).isPresent();
     }
 
+    /** The others would wait for ever for the messages that it has certified for its first owner. */
+    @Test
+    void noReplicaGetsTheCounterOfAnother() {
+        ClusterChange replacement = ClusterChange.of(minbft).replaceReplica(new ReplicaId(0), "host", 7, newKey);
+        assertRefused(replacement.usig(4, minbft.usig().orElseThrow().identity(new ReplicaId(0))), "same USIG");
+
+        ClusterChange twice = ClusterChange.of(minbft).usig(0, usig("test", 9, 1));
+        assertRefused(twice.usig(1, usig("test", 9, 1)), "same USIG");
+
+        ClusterConfig later = begun(minbft, ClusterChange.of(minbft).usig(0, usig("test", 0, 1)));
+        assertRefused(ClusterChange.of(later).usig(0, usig("test", 0, 2)).usig(1, usig("test", 0, 1)), "same USIG");
+    }
+
+    @Test
+    void aReplicaThatClaimsTheCounterOfAnotherBlocksNoChange() {
+        Bytes nonce = Bytes.wrap(new byte[32]);
+        Bytes claimed = usig("test", 2, 1).encode();
+        Renewal renewal =
+                Renewal.of(minbft).with(new ReplicaId(2), nonce, claimed).with(new ReplicaId(3), nonce, claimed);
+        ClusterConfig renewed = minbft.followedBy(renewal.encode(), new SequenceNumber(64), Digest.sha256());
+
+        assertThat(ClusterChange.of(renewed).fastReads(true).next().usig()).isEqualTo(renewed.usig());
+    }
+
+    /** No replica could begin the next epoch. */
+    @Test
+    void aCounterBeyondTheLastEpochIsRefused() {
+        assertRefused(ClusterChange.of(minbft).usig(0, usig("test", 0, 1 << 22)), "at most 4194303");
+    }
+
     private static void assertRefused(ClusterChange change, String why) {
         assertThatThrownBy(change::next)
                 .isInstanceOf(IllegalArgumentException.class)
