@@ -39,6 +39,7 @@ public final class PbftReplica extends BaseReplica {
     private final RequestHandler requests;
     private final NormalCase normalCase;
     private final ViewChangeHandler viewChanges;
+    private final PreparedBatches prepared;
     private final Proposer proposer;
     private final StatusHandler statuses;
     private final FutureMessages future;
@@ -57,7 +58,8 @@ public final class PbftReplica extends BaseReplica {
         ProposedBytes proposed = new ProposedBytes(config.limits());
         normalCase = new NormalCase(state, future, new ValuesCheck(parts, predicts), proposed);
         proposer = new Proposer(parts, predicts, proposed, normalCase::propose);
-        viewChanges = new ViewChangeHandler(state, normalCase, proposer, replaced.outcomes());
+        prepared = new PreparedBatches(state);
+        viewChanges = new ViewChangeHandler(state, normalCase, proposer, replaced.outcomes(), prepared);
         statuses = new StatusHandler(state, viewChanges);
         requests = new RequestHandler(parts, retransmission()::announce, config.fastReads());
     }
@@ -111,7 +113,7 @@ public final class PbftReplica extends BaseReplica {
 
     @Override
     protected long logBytes() {
-        return state.log.sum(Slot::bytes);
+        return state.log.sum(Slot::bytes) + prepared.bytes();
     }
 
     @Override
@@ -132,6 +134,7 @@ public final class PbftReplica extends BaseReplica {
     @Override
     protected void tick() {
         normalCase.onTick();
+        prepared.onTick();
         fetchMissing();
     }
 
@@ -168,7 +171,7 @@ public final class PbftReplica extends BaseReplica {
 
     private void onBatchBody(Verified<BatchBody> received) {
         BatchBody body = received.message();
-        if (parts.backlog.onBatchBody(received)) {
+        if (prepared.onBatchBody(body) || parts.backlog.onBatchBody(received)) {
             state.log.find(body.sequenceNumber()).ifPresent(slot -> normalCase.onBatch(slot, body.batch()));
         }
     }

@@ -86,16 +86,14 @@ final class Recovery {
     }
 
     /**
-     * Restores the batch voted for, and adds its prepared certificate to {@code P}. Views are replayed in order, so the
-     * highest view's certificate wins.
+     * Adds a prepared certificate to {@code P}, and restores the batch if the position needs it. Views are replayed in order,
+     * so the highest view's certificate wins.
      */
     private void restore(SequenceNumber at, Accepted what) {
         if (what.proposal == null || !state.log.accepts(at)) {
             return;
         }
         Slot slot = state.log.slot(at);
-        slot.voteFor(what.proposal.message().digest());
-        what.proposal.message().batch().ifPresent(slot::offer);
         if (what.isPrepared(needed)) {
             List<Signed<Prepare>> prepares = what.prepares.values().stream()
                     .limit(needed)
@@ -103,6 +101,7 @@ final class Recovery {
                     .toList();
             slot.certificate = new PreparedCertificate(what.proposal.signed(), prepares);
         }
+        what.proposal.message().batch().ifPresent(slot::offer);
     }
 
     /**

@@ -14,15 +14,14 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * What a replica holds for one sequence number. Votes may come before their proposal.
  *
- * <p>Bound: one proposal, {@code n} votes of each kind, and the batches of the proposal, of the certificate, of the
- * decision, and of what this replica voted for here: one for each view since the last stable checkpoint at most.
+ * <p>Bound: one proposal, {@code n} votes of each kind, and three batches: those of the proposal, of the certificate and of the
+ * decision. A batch that this replica voted for in an earlier view, but did not prepare, is dropped: see
+ * {@link PreparedBatches}.
  */
 final class Slot {
     final SequenceNumber sequenceNumber;
@@ -56,11 +55,6 @@ final class Slot {
 
     private final Map<Digest, Batch> batches = new TreeMap<>();
     private long bytes;
-    /**
-     * The batches that this replica voted for. A peer may have prepared one with this vote, and demand it in a later
-     * view. If that peer is faulty, only the voters have the batch.
-     */
-    private final Set<Digest> votedFor = new TreeSet<>();
 
     Slot(SequenceNumber sequenceNumber, VoteCollector.Factory factory) {
         this.sequenceNumber = sequenceNumber;
@@ -69,7 +63,7 @@ final class Slot {
         this.commits = factory.create();
     }
 
-    /** Resets the proposal and the votes for a new view. */
+    /** Resets the proposal and the votes for a new view. The batches stay, since the view may propose them again. */
     void startOver() {
         prepares = factory.create();
         commits = factory.create();
@@ -81,11 +75,11 @@ final class Slot {
         prepared = false;
         stored = false;
         storedPrepared = false;
-        batches.keySet().removeIf(digest -> !wants(digest));
-        countBytes();
     }
 
-    private void countBytes() {
+    /** Drops the batches that this position no longer needs. */
+    void dropUnwanted() {
+        batches.keySet().removeIf(digest -> !wants(digest));
         bytes = 0;
         for (Batch batch : batches.values()) {
             bytes += batch.encoded().length();
@@ -102,18 +96,13 @@ final class Slot {
         return digest.equals(nullBatch.digest()) ? Optional.of(nullBatch) : Optional.ofNullable(batches.get(digest));
     }
 
-    /** This replica votes for a batch, and so keeps it. */
-    void voteFor(Digest digest) {
-        votedFor.add(digest);
-    }
-
     /** Keeps a batch that this position needs, if it is new or the first copy whose requests are authenticated. */
     boolean offer(Batch batch) {
         Batch held = batches.get(batch.digest());
         boolean isNews = held == null || (batch.authentic() && !held.authentic());
         if (isNews && wants(batch.digest())) {
             batches.put(batch.digest(), batch);
-            countBytes();
+            dropUnwanted();
             return true;
         }
         return false;
@@ -122,8 +111,7 @@ final class Slot {
     private boolean wants(Digest digest) {
         return (proposal != null && proposal.message().digest().equals(digest))
                 || (certificate != null && certificate.digest().equals(digest))
-                || digest.equals(decided)
-                || votedFor.contains(digest);
+                || digest.equals(decided);
     }
 
     /** The digest of a batch that is proposed or decided, but not here; empty if there is none. */

@@ -35,6 +35,7 @@ final class ViewChangeHandler {
     private final NormalCase normalCase;
     private final Proposer proposer;
     private final NewViewOutcome.Rule outcomes;
+    private final PreparedBatches batches;
 
     private final Map<ReplicaId, Verified<ViewChange>> viewChanges = new TreeMap<>();
     /** What began the current view; null in view 0. */
@@ -42,15 +43,22 @@ final class ViewChangeHandler {
 
     private boolean entered;
 
-    ViewChangeHandler(PbftState state, NormalCase normalCase, Proposer proposer, NewViewOutcome.Rule outcomes) {
+    ViewChangeHandler(
+            PbftState state,
+            NormalCase normalCase,
+            Proposer proposer,
+            NewViewOutcome.Rule outcomes,
+            PreparedBatches batches) {
         this.state = state;
         this.normalCase = normalCase;
         this.proposer = proposer;
         this.outcomes = outcomes;
+        this.batches = batches;
     }
 
     /** The replica has left its view: broadcasts what it has prepared. */
     void leftFor(View view) {
+        batches.clear();
         Verified<ViewChange> own =
                 state.sealer.seal(new ViewChange(state.self, view, state.checkpoints.certificate(), prepared()));
         state.effects.add(new Effect.Persist(state.window.low(), own.frame()));
@@ -92,7 +100,7 @@ final class ViewChangeHandler {
         }
     }
 
-    /** If this replica is the primary of the pending view, begins the view with a quorum's VIEW-CHANGEs. */
+    /** If this replica is the primary of the pending view, begins the view with a quorum's VIEW-CHANGEs whose batches it holds. */
     private void beginIfPossible() {
         View view = state.view();
         if (state.synchronizer.isActive() || !state.isPrimary() || !state.mayVote()) {
@@ -100,6 +108,7 @@ final class ViewChangeHandler {
         }
         List<Signed<ViewChange>> quorum = viewChanges.values().stream()
                 .filter(v -> v.message().view().equals(view))
+                .filter(v -> v.message().replica().equals(state.self) || batches.collect(v.message()))
                 // Its own VIEW-CHANGE first, since it must be included.
                 .sorted(Comparator.comparing(v -> !v.message().replica().equals(state.self)))
                 .limit(state.quorums.certificate())
@@ -152,6 +161,11 @@ final class ViewChangeHandler {
         state.pool.startOver(state.readings.wallClockMillis());
         proposer.continueAfter(outcome.high());
         proposeAgain(message, normalCase::onNewViewProposal);
+        for (Slot slot : state.log.all()) {
+            slot.dropUnwanted();
+            slot.missing().flatMap(batches::fetched).ifPresent(batch -> normalCase.onBatch(slot, batch));
+        }
+        batches.clear();
     }
 
     /** Whether this replica has left the NEW-VIEW's view, or has entered it already. */

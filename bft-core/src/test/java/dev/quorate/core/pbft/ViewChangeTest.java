@@ -78,6 +78,50 @@ class ViewChangeTest {
     }
 
     @Test
+    @DisplayName("V6 a new primary does without a VIEW-CHANGE whose batch it cannot get")
+    void v6AWithheldBatchIsNotDemanded() {
+        // Only the faulty replica 0 prepares. The next primary never sees the batch, and nobody gives it out.
+        cluster.lose((from, to, message) -> (message.type() == MessageType.PREPARE && to != 0)
+                || (message.type() == MessageType.PRE_PREPARE && to == 1)
+                || message.type() == MessageType.BATCH_BODY);
+        cluster.request(0, "withheld", 0);
+        cluster.run();
+        cluster.lose((from, to, message) ->
+                message.type() == MessageType.BATCH_BODY || (message.type() == MessageType.VIEW_CHANGE && from == 3));
+        cluster.deliverDisconnect(1, 0);
+        cluster.deliverDisconnect(2, 0);
+        cluster.run();
+        assertThat(cluster.notices(Notice.ViewEntered.class)).isEmpty();
+
+        cluster.lose((from, to, message) -> message.type() == MessageType.BATCH_BODY);
+        cluster.request(1, "next", 1);
+        cluster.tick(3);
+        for (int replica : ALL) {
+            assertThat(cluster.status(replica).view()).isEqualTo(new View(1));
+            assertThat(cluster.executed(replica)).contains("next");
+        }
+    }
+
+    @Test
+    @DisplayName("V6 a new primary fetches a committed batch from a replica that prepared it and restarted")
+    void v6ACommittedBatchIsFetchedAfterRestarts() {
+        cluster.lose((from, to, message) -> to == 1 || (message instanceof Commit && to != 0));
+        cluster.request(0, "precious", 0);
+        cluster.run();
+        assertThat(cluster.executed(0)).containsExactly("precious");
+        cluster.cutOff(0);
+        cluster.restart(2);
+        cluster.restart(3);
+        cluster.lose((from, to, message) -> false);
+        cluster.disconnect(0);
+        cluster.run();
+        for (int replica : new int[] {1, 2, 3}) {
+            assertThat(cluster.status(replica).view()).isEqualTo(new View(1));
+            assertThat(cluster.executed(replica)).containsExactly("precious");
+        }
+    }
+
+    @Test
     @DisplayName(
             "V1 where nobody has a connection to any primary, views follow each other by time, and not as fast as messages")
     void v1UnreachablePrimariesAreNotSkippedForEver() {

@@ -45,10 +45,12 @@ public final class BoundedMemoryChecker implements Checker {
                 .or(() -> exceeds(sampled, "bytes of pending requests", status.pendingBytes(), bounds.pendingBytes()))
                 .or(() -> exceeds(
                         sampled,
-                        "bytes of batches (windowBytes, for each view)",
+                        "bytes of batches (windowBytes, and the batches of each position)",
                         status.logBytes(),
-                        bounds.logBytes(viewsInWindow(
-                                sampled.replica(), stable, status.view().number(), bounds.window()))))
+                        bounds.logBytes(
+                                viewsInWindow(
+                                        sampled.replica(), stable, status.view().number(), bounds.window()),
+                                bounds.logEntries(stable, status.executed().value()))))
                 .or(() -> exceeds(
                         sampled,
                         "positions from the stable checkpoint to the highest accepted proposal (window)",

@@ -3,7 +3,9 @@ package dev.quorate.simulator.check;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.smr.Footprint;
+import java.util.OptionalLong;
 
 /**
  * How much a correct replica may hold, whatever the others send.
@@ -13,8 +15,12 @@ import dev.quorate.core.smr.Footprint;
  * @param pendingRequests requests that wait: for every client its sessions' outstanding requests
  * @param pendingBytes bytes of these
  * @param windowBytes bytes of the batches that one view may bring into a window
+ * @param positionBytes bytes of the batches at one position, however many views pass. PBFT holds those of the proposal,
+ *     the certificate and the decision, and the next primary one for each other replica. Empty for MinBFT, which holds one
+ *     for each view
  */
-public record MemoryBounds(long window, long pendingRequests, long pendingBytes, long windowBytes) {
+public record MemoryBounds(
+        long window, long pendingRequests, long pendingBytes, long windowBytes, OptionalLong positionBytes) {
     /** The bounds that follow from a cluster's limits. */
     public static MemoryBounds of(ClusterConfig config) {
         Limits limits = config.limits();
@@ -25,12 +31,19 @@ public record MemoryBounds(long window, long pendingRequests, long pendingBytes,
                 window,
                 config.clients().size() * requestsPerClient,
                 limits.pendingBytes(),
-                sections * (limits.sectionBytes() + Footprint.of(limits.maxProposalBytes())));
+                sections * (limits.sectionBytes() + Footprint.of(limits.maxProposalBytes())),
+                config.protocol() == Protocol.PBFT
+                        ? OptionalLong.of((config.n() + 2L) * limits.maxProposalBytes())
+                        : OptionalLong.empty());
     }
 
-    /** Bytes of batches: of two windows, see {@link #logEntries}, for each view in which they may have been proposed. */
-    long logBytes(long views) {
-        return 2 * windowBytes * views;
+    /**
+     * Bytes of batches. A view brings no more than two windows, see {@link #logEntries}. Batches of several views may be
+     * prepared at different positions, but no position holds more than {@link #positionBytes}.
+     */
+    long logBytes(long views, long positions) {
+        long proposed = 2 * windowBytes * views;
+        return positionBytes.isPresent() ? Math.min(proposed, positions * positionBytes.getAsLong()) : proposed;
     }
 
     /**

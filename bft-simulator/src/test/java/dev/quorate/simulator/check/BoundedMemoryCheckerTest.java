@@ -17,11 +17,12 @@ import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class BoundedMemoryCheckerTest {
-    private final Checker checker = new BoundedMemoryChecker(new MemoryBounds(8, 6, 1000, 5000));
+    private final Checker checker = new BoundedMemoryChecker(new MemoryBounds(8, 6, 1000, 5000, OptionalLong.of(4000)));
 
     @Test
     void everythingAtItsBound() {
@@ -77,6 +78,12 @@ class BoundedMemoryCheckerTest {
     }
 
     @Test
+    void noNumberOfViewsAllowsMoreThanThePositionsHold() {
+        assertThat(run(checker, held(0, 0, 0, 0), held(1000, 0, 0, 32_000))).isEmpty();
+        assertThat(run(checker, held(1000, 0, 0, 32_001))).isPresent();
+    }
+
+    @Test
     void whoBeginsAgainInViewZeroMayHoldWhatOneViewBrings() {
         assertThat(run(checker, held(3, 0, 0, 0), held(0, 12, 0, 10_000))).isEmpty();
         assertThat(run(checker, held(3, 0, 0, 0), held(0, 12, 0, 10_001))).isPresent();
@@ -109,8 +116,12 @@ class BoundedMemoryCheckerTest {
                         new ClusterConfig.ClientInfo(new ClientId(1), newKey())),
                 limits);
         assertThat(MemoryBounds.of(config))
-                .isEqualTo(
-                        new MemoryBounds(8, 2 * 3 * 5, limits.pendingBytes(), 2 * (limits.sectionBytes() + (4 << 20))));
+                .isEqualTo(new MemoryBounds(
+                        8,
+                        2 * 3 * 5,
+                        limits.pendingBytes(),
+                        2 * (limits.sectionBytes() + (4 << 20)),
+                        OptionalLong.of(3L * limits.maxProposalBytes())));
         assertThat(Invariants.of(config, Set.of()))
                 .hasSize(10)
                 .extracting(c -> c.getClass().getSimpleName())

@@ -27,7 +27,7 @@ import java.util.TreeSet;
  *
  * <p>Bound: {@value #MOST_OF_ONE_PEER} requests to each peer at a time.
  */
-final class BatchFetches {
+public final class BatchFetches {
     private static final int MOST_OF_ONE_PEER = 64;
     private static final int FIRST_ROOM = 8;
     private static final long LEAST_PATIENCE_TICKS = 2;
@@ -67,7 +67,7 @@ final class BatchFetches {
     private final NavigableMap<SequenceNumber, Inquiry> inquiries = new TreeMap<>();
     private long tick;
 
-    BatchFetches(ReplicaId self, Sealer sealer, Effects effects, long longestPatienceTicks) {
+    public BatchFetches(ReplicaId self, Sealer sealer, Effects effects, long longestPatienceTicks) {
         this.self = self;
         this.sealer = sealer;
         this.effects = effects;
@@ -84,7 +84,7 @@ final class BatchFetches {
      *
      * @param holders peers that may have it
      */
-    void want(SequenceNumber at, Digest digest, List<ReplicaId> holders) {
+    public void want(SequenceNumber at, Digest digest, List<ReplicaId> holders) {
         Inquiry before = inquiries.get(at);
         if (before == null || !before.digest.equals(digest)) {
             drop(before);
@@ -120,7 +120,7 @@ final class BatchFetches {
     }
 
     /** A batch has come. Returns whether it was wanted. */
-    boolean onBatchBody(BatchBody body) {
+    public boolean onBatchBody(BatchBody body) {
         Inquiry inquiry = inquiries.get(body.sequenceNumber());
         if (inquiry == null || !inquiry.digest.equals(body.batch().digest())) {
             return false;
@@ -151,7 +151,7 @@ final class BatchFetches {
     }
 
     /** A status interval has passed: overdue batches are requested from other peers. */
-    void onTick() {
+    public void onTick() {
         tick++;
         Set<ReplicaId> late = new TreeSet<>();
         for (Inquiry inquiry : inquiries.values()) {
