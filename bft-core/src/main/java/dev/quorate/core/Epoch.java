@@ -43,6 +43,14 @@ public record Epoch(long number, long renewals, SequenceNumber begin, Digest sta
         return isFirst() || begin.isAfter(SequenceNumber.ZERO);
     }
 
+    /**
+     * The view in which {@code n} replicas begin to order requests in this epoch. The first primary rotates, so that a faulty
+     * replica cannot stay primary by ending one epoch after another.
+     */
+    public View firstView(int n) {
+        return new View((number + renewals) % n);
+    }
+
     /** Both numbers packed into one, as messages carry them. Equals the epoch's number if there was no renewal. */
     public long code() {
         return renewals << HALF | number;

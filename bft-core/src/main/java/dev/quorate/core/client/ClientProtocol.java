@@ -95,7 +95,7 @@ public final class ClientProtocol {
 
     private long lastInvocation;
     private long lastNumber;
-    private View view = View.ZERO;
+    private View view;
     /** Whether the next request goes to all replicas from the start. */
     private boolean sampleNext;
 
@@ -118,6 +118,7 @@ public final class ClientProtocol {
     private void configure(ClusterConfig config, Sealer by) {
         QuorumSystem quorums = QuorumSystem.of(config.protocol(), config.n());
         n = config.n();
+        view = config.epoch().firstView(n);
         weakQuorum = quorums.weak();
         fastReads = config.fastReads();
         replyQuorum = parts.requestQuorum(quorums, fastReads);
@@ -133,7 +134,6 @@ public final class ClientProtocol {
     private void follow(ClientEvent.EpochBegan next, List<ClientEffect> effects) {
         List<PendingReads.Failed> unanswered = reads.endAll(effects);
         configure(next.config(), next.sealer());
-        view = View.ZERO;
         views.clear();
         disconnected.clear();
         for (Outstanding request : outstanding.values()) {
@@ -419,7 +419,8 @@ public final class ClientProtocol {
         views.merge(reply.replica(), reply.view(), (a, b) -> a.compareTo(b) > 0 ? a : b);
         List<View> highestFirst =
                 views.values().stream().sorted(Comparator.reverseOrder()).toList();
-        if (highestFirst.size() >= weakQuorum) {
+        if (highestFirst.size() >= weakQuorum
+                && highestFirst.get(weakQuorum - 1).compareTo(view) > 0) {
             view = highestFirst.get(weakQuorum - 1);
         }
     }

@@ -112,7 +112,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     }
 
     @Override
-    protected void proceed(boolean moved) {
+    protected void proceed() {
         boolean knewOwn = streams.areKnown();
         streams.dropBatches(log.floor());
         starts.forget();

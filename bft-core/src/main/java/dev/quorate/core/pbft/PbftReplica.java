@@ -85,7 +85,7 @@ public final class PbftReplica extends BaseReplica {
     }
 
     @Override
-    protected void proceed(boolean moved) {
+    protected void proceed() {
         viewChanges.proceed();
         if (viewChanges.hasEntered()) {
             parts.onEntered();

@@ -30,14 +30,25 @@ public sealed interface Event {
      * @param first whether it never ran before, so that there is nothing to remember
      * @param lastUnsigned in MinBFT, the last view that began under a release that did not sign the start of a view;
      *     view 0 if none did
+     * @param carryover what the replica had learned in the epoch before, if it has been running since
      */
     record Recovered(
             NavigableMap<SequenceNumber, StateImage> states,
             List<Verified<? extends Message>> records,
             boolean amnesic,
             boolean first,
-            View lastUnsigned)
+            View lastUnsigned,
+            Carryover carryover)
             implements Event {
+        public Recovered(
+                NavigableMap<SequenceNumber, StateImage> states,
+                List<Verified<? extends Message>> records,
+                boolean amnesic,
+                boolean first,
+                View lastUnsigned) {
+            this(states, records, amnesic, first, lastUnsigned, Carryover.NONE);
+        }
+
         public Recovered(
                 NavigableMap<SequenceNumber, StateImage> states,
                 List<Verified<? extends Message>> records,

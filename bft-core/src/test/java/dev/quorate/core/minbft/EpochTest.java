@@ -31,9 +31,9 @@ final class EpochTest extends History {
 
         forget(2);
 
-        cluster.cutOff(1);
+        cluster.cutOff(0);
         cluster.execute(20);
-        assertThat(machine(2).executed).hasSize(31).isEqualTo(machine(0).executed);
+        assertThat(machine(2).executed).hasSize(31).isEqualTo(machine(1).executed);
     }
 
     @Test
@@ -92,10 +92,10 @@ final class EpochTest extends History {
 
         cluster.heal(1);
         cluster.tick(TICKS);
-        cluster.cutOff(2);
+        cluster.cutOff(0);
         cluster.cutOff(3);
         cluster.execute(5);
-        assertThat(machine(1).executed).hasSize(12).isEqualTo(machine(0).executed);
+        assertThat(machine(1).executed).hasSize(12).isEqualTo(machine(2).executed);
     }
 
     @Test

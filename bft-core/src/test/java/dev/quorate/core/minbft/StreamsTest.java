@@ -99,7 +99,7 @@ final class StreamsTest extends History {
 
         machine(2).forget();
         cluster.tick(60);
-        cluster.cutOff(1);
+        cluster.cutOff(0);
         cluster.execute(1);
         assertThat(machine(2).executed).hasSize(cluster.requests());
     }

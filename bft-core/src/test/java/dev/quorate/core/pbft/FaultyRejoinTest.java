@@ -63,12 +63,14 @@ class FaultyRejoinTest extends FourReplicas {
             show(rejoin(), 0, 1, 2);
             show(rejoin(), 2, 0, 1);
             execute(1);
+            passOver(3);
         }
         cluster.tick(1);
         assertThat(cluster.executed(0)).hasSize(100).isEqualTo(cluster.executed(1));
         long positions = cluster.status(0).executed().value();
         assertThat(renewals()).isBetween(2L, 1 + positions / 32);
-        assertThat(cluster.notices(Notice.PrimarySuspected.class)).isEmpty();
+        assertThat(cluster.notices(Notice.PrimarySuspected.class))
+                .allMatch(suspected -> suspected.primary().value() == 3);
     }
 
     /** Otherwise each primary would be suspected in turn for not ordering what it does not know. */
@@ -77,9 +79,10 @@ class FaultyRejoinTest extends FourReplicas {
     void c6ARejoinThatThePrimaryIsNotShown() {
         cluster.cutOff(3);
         for (int epochs = 1; epochs <= 3; epochs++) {
-            show(rejoin(), 1, 2);
-            for (int ticks = 0; ticks < 14; ticks++) {
-                execute(1);
+            int primary = cluster.status(0).primary().value();
+            show(rejoin(), (primary + 1) % 3, (primary + 2) % 3);
+            for (int ticks = 0; ticks < 14 && renewals() < epochs; ticks++) {
+                execute(3);
                 cluster.tick(1);
             }
             assertThat(renewals()).isEqualTo(epochs);

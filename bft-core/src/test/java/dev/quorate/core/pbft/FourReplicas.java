@@ -23,6 +23,23 @@ abstract class FourReplicas {
         }
     }
 
+    /** If an absent replica is the first primary of the epoch, the others notice that it is not connected. */
+    void passOver(int absent) {
+        for (int replica = 0; replica < 4; replica++) {
+            if (replica != absent && cluster.status(replica).primary().value() == absent) {
+                cluster.deliverDisconnect(replica, absent);
+            }
+        }
+        cluster.run();
+    }
+
+    /** Cuts off replica 1 or 2, whichever is a backup, so that all others are needed. Returns which. */
+    int cutOffABackup() {
+        int backup = cluster.status(0).primary().value() == 2 ? 1 : 2;
+        cluster.cutOff(backup);
+        return backup;
+    }
+
     /** How many requests were made so far. */
     int requests() {
         return requests;

@@ -27,10 +27,10 @@ class PbftRejoinTest extends FourReplicas {
     private void assertCounts() {
         assertThat(cluster.status(3).rejoining()).isEmpty();
         assertThat(cluster.epoch(3)).isEqualTo(cluster.epoch(0));
-        cluster.cutOff(2);
+        int backup = cutOffABackup();
         execute(5);
         assertThat(cluster.executed(3)).hasSize(requests()).isEqualTo(cluster.executed(0));
-        cluster.heal(2);
+        cluster.heal(backup);
     }
 
     private void assertRenewed(long times) {
@@ -215,15 +215,16 @@ class PbftRejoinTest extends FourReplicas {
         cluster.restartAmnesic(3);
         cluster.tick(40);
         assertRenewed(1);
-        cluster.deliver(1, kept(1));
-        cluster.cutOff(0);
+        cluster.deliver(2, kept(2));
+        cluster.cutOff(1);
         cluster.cutOff(3);
-        for (int replica = 1; replica < 3; replica++) {
-            cluster.deliverDisconnect(replica, 0);
-        }
+        cluster.deliverDisconnect(0, 1);
+        cluster.deliverDisconnect(2, 1);
         cluster.tick(5);
         // Without it, there is no quorum of VIEW-CHANGEs.
-        assertThat(cluster.notices(Notice.ViewEntered.class)).isEmpty();
+        assertThat(cluster.status(2).view()).isEqualTo(new View(2));
+        assertThat(cluster.notices(Notice.ViewEntered.class))
+                .allMatch(entered -> entered.view().equals(new View(1)));
     }
 
     /** The replica left for view 5 alone and then forgot everything. Its next VIEW-CHANGE is for a lower view. */
@@ -285,7 +286,7 @@ class PbftRejoinTest extends FourReplicas {
         cluster.lose((from, to, message) -> false);
         cluster.tick(60);
         cluster.restart(3);
-        assertThat(cluster.status(3).view()).isEqualTo(View.ZERO);
+        assertThat(cluster.status(3).view()).isEqualTo(cluster.epoch(3).firstView(4));
         assertCounts();
     }
 }

@@ -40,7 +40,8 @@ class SeveralEpochsTest extends FourReplicas {
     private void renew(int replica) {
         Bytes nonce = Digest.sha256(Steps.bytes("nonce of " + replica)).toBytes();
         Rejoin rejoin = new Rejoin(new ReplicaId(replica), 1, 0, nonce, Bytes.EMPTY);
-        cluster.deliver(0, cluster.sealer(replica, 0).seal(rejoin));
+        cluster.deliver(
+                cluster.status(0).primary().value(), cluster.sealer(replica, 0).seal(rejoin));
         cluster.run();
     }
 
@@ -50,8 +51,7 @@ class SeveralEpochsTest extends FourReplicas {
             assertThat(cluster.epoch(each).number()).isEqualTo(number);
             assertThat(cluster.epoch(each).renewals()).isEqualTo(renewals);
         }
-        int other = replica == 2 ? 1 : 2;
-        cluster.cutOff(other);
+        cutOffABackup();
         execute(1);
         assertThat(cluster.executed(replica)).hasSize(requests()).isEqualTo(cluster.executed(0));
     }
@@ -102,6 +102,7 @@ class SeveralEpochsTest extends FourReplicas {
         change(3);
         cluster.run();
         renew(1);
+        passOver(3);
         change(4);
         cluster.run();
         renew(2);
@@ -123,6 +124,7 @@ class SeveralEpochsTest extends FourReplicas {
         for (int depth = 1; depth <= 17; depth++) {
             change(depth);
             cluster.run();
+            passOver(3);
         }
         assertThat(cluster.epoch(0).number()).isEqualTo(17);
         cluster.heal(3);

@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Notice;
@@ -19,6 +20,7 @@ import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -44,6 +47,8 @@ import java.util.TreeSet;
  * more, the transfer goes on with the next stable checkpoint and keeps the chunks that are the same there. If at most
  * {@code f} peers still serve the target after {@value HeldStates#LONGEST_WAIT_TICKS} ticks, all are asked again, for the
  * newest one: those few may be faulty, and trickle parts for ever. If no peer answers, the timeout grows.
+ *
+ * <p>When the epoch ends, the chunks are {@linkplain Carryover carried over}, and the next epoch's transfer fetches only the rest.
  *
  * <p>Bound: {@value #PARTS_FOR_EACH_PEER} parts are requested from each peer at a time. A part is requested from at
  * most one more peer per timeout, so that slow links do not carry everything many times.
@@ -84,7 +89,7 @@ public final class StateTransfer {
     /** The part numbers of the chunks not yet requested; only the first of identical chunks. */
     private final NavigableSet<Integer> missing = new TreeSet<>();
     /** The chunks of this transfer and of earlier, unfinished ones. */
-    private final Map<Digest, Bytes> chunks = new TreeMap<>();
+    private final SortedMap<Digest, Bytes> chunks = new TreeMap<>();
     /** The parts that were asked for and are not there. */
     private final NavigableMap<Integer, Inquiry> asked = new TreeMap<>();
     /** The tick since which each peer has been silent. */
@@ -123,6 +128,16 @@ public final class StateTransfer {
     /** Whether a state is being fetched or installed. */
     public boolean isRunning() {
         return target != null || installing != null;
+    }
+
+    /** The chunks of the unfinished transfer, for the next epoch. */
+    public SortedMap<Digest, Bytes> fetched() {
+        return Collections.unmodifiableSortedMap(chunks);
+    }
+
+    /** Takes over the chunks that were fetched in the last epoch. */
+    public void inherit(Carryover carryover) {
+        chunks.putAll(carryover.chunks());
     }
 
     /** After a restart: gives the service the newest stored state, and makes the stored states available to peers. */
@@ -362,7 +377,6 @@ public final class StateTransfer {
         missing.clear();
         askedForManifest.clear();
         asked.clear();
-        chunks.clear();
     }
 
     /** The service has the state: the replica goes on from there. Returns whether a divergence was repaired. */
@@ -379,6 +393,9 @@ public final class StateTransfer {
     /** A status interval has passed: unanswered requests go to other peers. */
     public void onTick() {
         tick++;
+        if (!isRunning()) {
+            chunks.clear(); // Those of a transfer that has become unnecessary.
+        }
         if (target == null || installing != null || endIfNotNeeded()) {
             return;
         }

@@ -65,8 +65,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
     /** The service has judged a prediction. */
     protected abstract void onJudged(Event.Judged event);
 
-    /** Takes any steps that the event has enabled; {@code moved} if a checkpoint became stable. */
-    protected abstract void proceed(boolean moved);
+    /** Takes any steps that the event has enabled. */
+    protected abstract void proceed();
 
     /** The messages of this epoch that the next one needs. */
     protected List<Verified<? extends Message>> past(ClusterConfig next) {
@@ -125,6 +125,39 @@ public abstract class BaseReplica implements ReplicaProtocol {
             return parts.effects.take();
         }
         SequenceNumber stableBefore = parts.window.low();
+        dispatch(event);
+        proceed();
+        if (parts.window.low().isAfter(stableBefore)) {
+            onStable();
+        } else if (mustDiscard && mayDiscard()) {
+            keepProof();
+            discard();
+        }
+        proposer().proposeIfIdle();
+        departure.leaveIfDue();
+        return parts.effects.take();
+    }
+
+    /** A checkpoint has become stable, by whichever message: stores its proof, and discards what lies below. */
+    private void onStable() {
+        if (isLeftBehind()) {
+            // The others discard everything up to the stable checkpoint, whether this replica is there or not.
+            parts.effects.report(new Notice.FellBehind(parts.execution.executed(), parts.window.low()));
+        }
+        keepProof();
+        mustDiscard = true;
+        if (mayDiscard()) {
+            discard();
+        }
+    }
+
+    private void discard() {
+        mustDiscard = false;
+        persistAgain();
+        parts.effects.add(new Effect.Discard(parts.window.low()));
+    }
+
+    private void dispatch(Event event) {
         if (event instanceof Event.Received received) {
             onReceived(received.message());
         } else if (event instanceof Event.Executed executed) {
@@ -139,6 +172,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
                 onMended();
             }
             parts.backlog.ask(); // Perhaps the others still have what follows.
+            fetchStateIfNeeded(false);
         } else if (event instanceof Event.TimerFired fired) {
             onTimer(fired.timer());
         } else if (event instanceof Event.PeerConnected connected) {
@@ -164,27 +198,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
         } else if (event instanceof Event.Started started) {
             parts.onStarted(started);
             retransmission().start();
+            fetchStateIfNeeded(false);
         }
-        boolean moved = parts.window.low().isAfter(stableBefore);
-        if (moved && isLeftBehind()) {
-            // The others discard everything up to the stable checkpoint, whether this replica is there or not.
-            parts.effects.report(new Notice.FellBehind(parts.execution.executed(), parts.window.low()));
-        }
-        proceed(moved);
-        moved = parts.window.low().isAfter(stableBefore); // It may have moved only now.
-        mustDiscard |= moved;
-        boolean discards = mustDiscard && mayDiscard();
-        if (moved || discards) {
-            keepProof();
-        }
-        if (discards) {
-            mustDiscard = false;
-            persistAgain();
-            parts.effects.add(new Effect.Discard(parts.window.low()));
-        }
-        proposer().proposeIfIdle();
-        departure.leaveIfDue();
-        return parts.effects.take();
     }
 
     private void onReceived(Verified<? extends Message> received) {
@@ -203,6 +218,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
 
     /** Resumes from the store after a restart. */
     private void recover(Event.Recovered memory) {
+        parts.inherit(memory.carryover());
         // A replica that has lost its memory cannot tell whether its own states were right.
         if (!memory.amnesic()) {
             memory.states().forEach(parts.execution::recall);
@@ -301,15 +317,25 @@ public abstract class BaseReplica implements ReplicaProtocol {
         parts.stateSource.onTick();
         parts.stateTransfer.onTick();
         parts.backlog.onTick(isLeftBehind());
-        boolean needsState = parts.backlog.isHopeless() || parts.checkpoints.hasDiverged();
+        fetchStateIfNeeded(parts.backlog.isHopeless());
+        endTick();
+        retransmission().onTick(moves);
+    }
+
+    /**
+     * Starts a state transfer if batches cannot bring this replica up to date. No peer has those of an earlier epoch, so it does
+     * not wait for them: the epoch might end first, again and again.
+     *
+     * @param batchesAreGone whether it has asked for the next batches in vain
+     */
+    private void fetchStateIfNeeded(boolean batchesAreGone) {
+        boolean needsState = batchesAreGone || parts.lacksFirstState() || parts.checkpoints.hasDiverged();
         StableCertificate stable = parts.checkpoints.certificate();
         // Before the first stable checkpoint there is no state to fetch, even for a replica that contradicted itself.
         boolean isThereOne = stable.sequenceNumber().isAfter(SequenceNumber.ZERO);
         if (needsState && isThereOne && !parts.stateTransfer.isRunning()) {
             parts.stateTransfer.start(stable);
         }
-        endTick();
-        retransmission().onTick(moves);
     }
 
     @Override

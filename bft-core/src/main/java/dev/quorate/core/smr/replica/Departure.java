@@ -3,6 +3,7 @@ package dev.quorate.core.smr.replica;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.StableCertificate;
@@ -104,7 +105,14 @@ public final class Departure {
                         new Notice.Rejoined(end.message().certificate().sequenceNumber()));
             }
             parts.effects.add(new Effect.EndEpoch(
-                    end, new Event.Recovered(parts.checkpoints.states().all(), past.apply(next), amnesic, !amnesic)));
+                    end,
+                    new Event.Recovered(
+                            parts.checkpoints.states().all(),
+                            past.apply(next),
+                            amnesic,
+                            !amnesic,
+                            View.ZERO,
+                            parts.carryover())));
             done = true;
         }
     }

@@ -1,13 +1,13 @@
 package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.quorum.QuorumSystem;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
@@ -25,7 +25,7 @@ import dev.quorate.core.smr.execution.Rejoins;
 import dev.quorate.core.smr.request.Replies;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.smr.state.SessionTable;
-import dev.quorate.core.smr.view.PrimaryPace;
+import dev.quorate.core.smr.view.PrimaryJudge;
 import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
@@ -35,9 +35,6 @@ import java.nio.charset.StandardCharsets;
 
 /** What every protocol is built of, put together for one replica. */
 public final class ReplicaParts {
-    /** At the end of the window, requests wait longer by this factor before the primary is blamed. */
-    private static final int SLOWER_AT_END = 8;
-
     /** The most status intervals for which large results may delay execution at one checkpoint. */
     private static final int LONGEST_FOR_RESULTS = 50;
 
@@ -62,13 +59,7 @@ public final class ReplicaParts {
     public final StateTransfer stateTransfer;
     public final StateSource stateSource;
     public final FastReads fastReads;
-    private final PrimaryPace pace;
-    private final CheckpointWait checkpointWait = new CheckpointWait();
-
-    /** For how long the window has been used up, and no checkpoint has become stable. */
-    private long ticksAtEnd;
-
-    private SequenceNumber stableBefore = SequenceNumber.ZERO;
+    private final PrimaryJudge judge;
 
     /** Whether this replica has lost its memory. Stays set until the epoch ends. */
     private boolean hasForgotten;
@@ -119,12 +110,12 @@ public final class ReplicaParts {
                 limits,
                 Retransmission.idleTicks(limits));
         checkpoints = made.checkpoints(self, quorums.certificate(), sealer, window, epochEnd, effects, this::mode);
-        synchronizer = new Synchronizer(self, quorums, sealer, effects, limits, viewChanger, this::mode);
+        synchronizer = new Synchronizer(
+                self, quorums, config.epoch().firstView(config.n()), sealer, effects, limits, viewChanger, this::mode);
         stateTransfer = new StateTransfer(self, config.n(), quorums.weak(), sealer, checkpoints, execution, effects);
         stateSource = new StateSource(self, sealer, checkpoints.states(), effects);
         fastReads = new FastReads(config, replies, execution, effects, this::mode);
-        pace = new PrimaryPace(
-                config.n(), Math.max(1, limits.get(Limit.VIEW_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL)));
+        judge = new PrimaryJudge(self, quorums, limits, synchronizer, window, pool);
     }
 
     public View view() {
@@ -167,12 +158,29 @@ public final class ReplicaParts {
         acknowledged = window.high();
     }
 
+    /** What this replica takes into the next epoch. */
+    Carryover carryover() {
+        return new Carryover(synchronizer.timeoutDoublings(), judge.paces(), stateTransfer.fetched());
+    }
+
+    void inherit(Carryover carryover) {
+        synchronizer.inherit(carryover);
+        judge.inherit(carryover);
+        stateTransfer.inherit(carryover);
+    }
+
+    /** Whether this replica still has to get the state with which the epoch begins. */
+    boolean lacksFirstState() {
+        return epochEnd.begin().sequenceNumber().isAfter(execution.executed());
+    }
+
     void onStarted(Event.Started started) {
         readings.onStarted(started);
         if (hasForgotten) {
             rejoins.begin(Bytes.wrap(
                     Digest.sha256(REJOIN_DOMAIN, started.secret().unsafeArray()).toArray()));
         }
+        synchronizer.onStarted();
     }
 
     /** The service has executed a batch, or a part of one: answers the clients, and begins a checkpoint where one is due. */
@@ -194,9 +202,8 @@ public final class ReplicaParts {
 
     /** A view was entered. */
     public void onEntered() {
-        pace.startOver(execution.requestsScheduled());
+        judge.onEntered(execution.requestsScheduled());
         rejoins.startOver();
-        checkpointWait.startOver();
     }
 
     /**
@@ -222,45 +229,29 @@ public final class ReplicaParts {
     }
 
     /**
-     * Counts for how long the window has been used up. Then all wait for a checkpoint, and perhaps for the disk of a correct
-     * replica, so waiting requests age more slowly. The count starts over when the window moves: a faulty primary could use it up
-     * again at once.
-     */
-    private void countTicksAtEnd() {
-        boolean stands = execution.waitsForStable() && window.low().equals(stableBefore);
-        stableBefore = window.low();
-        ticksAtEnd = stands ? ticksAtEnd + 1 : 0;
-    }
-
-    /**
      * A status interval has passed: requests wait longer, and the primary is judged.
      *
      * @param moves whether something was executed in the interval
      */
     public void onTick(boolean moves) {
         serviceIsBusy = !moves && execution.scheduled().isAfter(execution.executed());
-        boolean blames = permits(Mode.Permission.BLAME);
-        countTicksAtEnd();
-        if (ticksAtEnd > 0 && ticksAtEnd % LONGEST_FOR_RESULTS == 0) {
+        boolean counts = judge.countInterval(permits(Mode.Permission.BLAME), execution.waitsForStable());
+        if (judge.ticksAtEnd() > 0 && judge.ticksAtEnd() % LONGEST_FOR_RESULTS == 0) {
             execution.allowMoreResults();
         }
-        if (blames && ticksAtEnd % SLOWER_AT_END == 0) {
+        if (counts) {
             pool.tick();
             rejoins.tick();
             passOnRejoins();
         }
         replies.onTick();
         rejoins.onTick();
-        boolean isNeeded = epochEnd.at().isAfter(window.low());
-        long forCheckpoint = checkpointWait.onTick(isNeeded, window.low(), blames && isIdle(), execution.scheduled());
-        long longest = Math.max(forCheckpoint, Math.max(pool.oldestWaiting(), rejoins.oldestWaiting()));
-        synchronizer.onTick(blames ? longest : 0);
-        if (isPrimary() && execution.executed().compareTo(epochEnd.begin().sequenceNumber()) < 0) {
-            synchronizer.suspect("this replica has to get the state first with which the epoch begins");
-        }
-        RequestPool.Waits waits = pool.takeWaits();
-        if (synchronizer.isActive() && !isPrimary() && blames && ticksAtEnd == 0) {
-            pace.onTick(view(), execution.requestsScheduled(), waits).ifPresent(synchronizer::suspect);
-        }
+        judge.judge(new PrimaryJudge.Progress(
+                execution.scheduled(),
+                execution.requestsScheduled(),
+                isIdle(),
+                epochEnd.at(),
+                rejoins.oldestWaiting(),
+                lacksFirstState()));
     }
 }

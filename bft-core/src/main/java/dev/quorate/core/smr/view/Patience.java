@@ -37,6 +37,15 @@ final class Patience {
         intervalMillis = limits.get(Limit.STATUS_INTERVAL);
     }
 
+    int doublings() {
+        return doublings;
+    }
+
+    /** Takes over the timeout of the last epoch. */
+    void inherit(int earlierDoublings) {
+        doublings = earlierDoublings;
+    }
+
     /** How long a NEW-VIEW may take. */
     Duration timeout() {
         return Duration.ofMillis(timeoutMillis << doublings);

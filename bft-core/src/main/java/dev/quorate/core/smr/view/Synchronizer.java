@@ -5,6 +5,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.quorum.QuorumSystem;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Mode;
@@ -24,6 +25,9 @@ import java.util.function.Supplier;
  *   <li>It leaves for the highest view that {@code f+1} replicas have reached, or ask for: one of these is correct.
  *   <li>There it waits until a quorum has come. Only then its timer starts, and the new primary can be suspected.
  * </ol>
+ *
+ * <p>Each epoch starts in view 0, but a replica leaves at once for the epoch's {@linkplain dev.quorate.core.Epoch#firstView first
+ * view}. All correct replicas do, so none has to ask.
  *
  * <p>{@link PeerViews} knows where the others are, {@link Patience} how long to wait. Why all correct replicas meet is
  * argued in docs/pbft.md.
@@ -49,6 +53,7 @@ public final class Synchronizer {
 
     private final ReplicaId self;
     private final QuorumSystem quorums;
+    private final View firstView;
     private final Sealer sealer;
     private final Effects effects;
     private final ViewChanger changer;
@@ -66,6 +71,7 @@ public final class Synchronizer {
     public Synchronizer(
             ReplicaId self,
             QuorumSystem quorums,
+            View firstView,
             Sealer sealer,
             Effects effects,
             Limits limits,
@@ -73,6 +79,7 @@ public final class Synchronizer {
             Supplier<Mode> mode) {
         this.self = self;
         this.quorums = quorums;
+        this.firstView = firstView;
         this.sealer = sealer;
         this.effects = effects;
         this.patience = new Patience(limits);
@@ -96,6 +103,21 @@ public final class Synchronizer {
     /** How many ticks a request may wait in this view. */
     public long patienceInTicks() {
         return patience.ticks();
+    }
+
+    /** How often the timeout has doubled, for the next epoch. */
+    public int timeoutDoublings() {
+        return patience.doublings();
+    }
+
+    /** Takes over the timeout of the last epoch. */
+    public void inherit(Carryover carryover) {
+        patience.inherit(carryover.timeoutDoublings());
+    }
+
+    /** The replica has started in this epoch, for the first time or again. */
+    public void onStarted() {
+        follow();
     }
 
     // --- reasons to leave
@@ -209,7 +231,7 @@ public final class Synchronizer {
     }
 
     private void follow() {
-        View wanted = peers.wantedBy(quorums.weak());
+        View wanted = PeerViews.later(firstView, peers.wantedBy(quorums.weak()));
         if (wanted.compareTo(view) > 0) {
             leaveFor(wanted);
         }
@@ -311,7 +333,7 @@ public final class Synchronizer {
             onOverdue();
         } else if (phase == Phase.ACTIVE && oldestWaiting >= patience.ticks()) {
             runOut("a request has waited for " + patience.ticks() + " intervals");
-        } else if (phase == Phase.ACTIVE) {
+        } else {
             suspectIfUnreachable();
         }
         if (peers.wishOf(self).equals(asked)) {

@@ -6,7 +6,6 @@ import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Message;
@@ -131,26 +130,5 @@ class RejoinWaitTest {
         cluster.restartAmnesic(3);
         cluster.tick(50);
         assertThat(cluster.epoch(3).renewals()).isEqualTo(1);
-    }
-
-    @Test
-    @DisplayName("an interval counts if nothing was ordered although somebody waits for the next checkpoint")
-    void countsIntervalsInWhichNothingIsOrdered() {
-        CheckpointWait wait = new CheckpointWait();
-        SequenceNumber stable = new SequenceNumber(4);
-        SequenceNumber five = stable.next();
-        wait.onTick(true, stable, true, stable);
-        assertThat(wait.onTick(true, stable, true, stable)).isEqualTo(1);
-        assertThat(wait.onTick(true, stable, true, stable)).isEqualTo(2);
-        assertThat(wait.onTick(true, stable, true, five))
-                .as("a null batch, too")
-                .isZero();
-        assertThat(wait.onTick(true, stable, false, five)).isZero();
-        assertThat(wait.onTick(true, stable, true, five)).isEqualTo(1);
-        wait.startOver();
-        assertThat(wait.onTick(true, stable, true, five)).isEqualTo(1);
-        assertThat(wait.onTick(true, five, true, five)).isZero();
-        assertThat(wait.onTick(true, five, true, five)).isEqualTo(1);
-        assertThat(wait.onTick(false, five, true, five)).isZero();
     }
 }

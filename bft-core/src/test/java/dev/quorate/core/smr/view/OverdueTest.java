@@ -25,6 +25,7 @@ class OverdueTest {
     private final Synchronizer synchronizer = new Synchronizer(
             new ReplicaId(3),
             QuorumSystem.of(Protocol.PBFT, 4),
+            View.ZERO,
             TestCluster.pbft(4).replicaSealer(3),
             effects,
             Limits.defaults(),

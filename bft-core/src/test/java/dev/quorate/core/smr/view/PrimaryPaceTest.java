@@ -2,6 +2,7 @@ package dev.quorate.core.smr.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.smr.request.RequestPool;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class PrimaryPaceTest {
     private static final RequestPool.Waits NONE = new RequestPool.Waits(0, 0);
 
-    private final PrimaryPace pace = new PrimaryPace(4, 2);
+    private final PrimaryPace pace = new PrimaryPace(3, 2);
     private long requests;
 
     @BeforeEach
@@ -114,40 +115,56 @@ class PrimaryPaceTest {
     }
 
     @Test
-    void ifEverythingBecameSlowerTheRecordIsForgottenAfterEveryReplicaHadItsTurn() {
+    void ifEverythingBecameSlowerTheRecordIsForgottenAfterTheCorrectReplicasHadTheirTurn() {
         period(0, 1000, 10);
-        for (int view = 1; view < 4; view++) {
+        for (int view = 1; view < 3; view++) {
             pace.startOver(requests);
             period(view, 10, 900);
             assertThat(period(view, 10, 900)).as("view " + view).isPresent();
         }
         pace.startOver(requests);
         // One more period is measured by the old record, which it replaces.
-        period(4, 10, 900);
+        period(3, 10, 900);
         for (int i = 0; i < 20; i++) {
-            assertThat(period(4, 10, 900)).isEmpty();
+            assertThat(period(3, 10, 900)).isEmpty();
         }
+    }
+
+    @Test
+    @DisplayName("P6 a faulty primary cannot make the record expire, however often it takes office")
+    void p6ManyShortTermsEraseNoRecord() {
+        period(1, 1000, 10);
+        for (int term = 0; term < 20; term++) {
+            pace.startOver(requests);
+            period(0, 10, 900);
+        }
+        PrimaryPace next = new PrimaryPace(3, 1);
+        next.inherit(pace.best());
+        RequestPool.Waits slow = new RequestPool.Waits(1, 900);
+        assertThat(next.onTick(new ReplicaId(0), 10, slow)).isEmpty();
+        assertThat(next.onTick(new ReplicaId(0), 20, slow)).isPresent();
     }
 
     @Test
     void aPeriodIsJudgedByAllItsTicks() {
         period(0, 1000, 10);
         for (int i = 0; i < 2; i++) {
-            assertThat(pace.onTick(View.ZERO, requests += 5, new RequestPool.Waits(5, 5 * 900)))
+            assertThat(pace.onTick(new ReplicaId(0), requests += 5, new RequestPool.Waits(5, 5 * 900)))
                     .isEmpty();
-            assertThat(pace.onTick(View.ZERO, requests += 5, NONE).isPresent()).isEqualTo(i == 1);
+            assertThat(pace.onTick(new ReplicaId(0), requests += 5, NONE).isPresent())
+                    .isEqualTo(i == 1);
         }
     }
 
     private Optional<String> period(long view, long ordered, long waitMillis) {
-        pace.onTick(new View(view), requests, NONE);
+        pace.onTick(new View(view).primary(4), requests, NONE);
         requests += ordered;
-        return pace.onTick(new View(view), requests, new RequestPool.Waits(3, 3 * waitMillis));
+        return pace.onTick(new View(view).primary(4), requests, new RequestPool.Waits(3, 3 * waitMillis));
     }
 
     private Optional<String> silentPeriod(long view, long ordered) {
-        pace.onTick(new View(view), requests, NONE);
+        pace.onTick(new View(view).primary(4), requests, NONE);
         requests += ordered;
-        return pace.onTick(new View(view), requests, NONE);
+        return pace.onTick(new View(view).primary(4), requests, NONE);
     }
 }

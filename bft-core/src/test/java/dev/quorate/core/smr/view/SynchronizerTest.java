@@ -45,7 +45,7 @@ class SynchronizerTest {
     void v2AForgottenViewHelpsNobody(Protocol protocol) {
         start(protocol);
         int forgets = n - 1;
-        int faulty = n - 2;
+        int faulty = 0; // A backup in the next epoch.
         for (int asks = 0; asks < 2; asks++) {
             wish(asks, 5, forgets);
         }
@@ -62,7 +62,7 @@ class SynchronizerTest {
                 }
             }
             cluster.tick(2);
-            assertThat(cluster.status(0).view()).isEqualTo(View.ZERO);
+            assertThat(cluster.status(1).view()).isEqualTo(cluster.epoch(1).firstView(n));
         }
     }
 

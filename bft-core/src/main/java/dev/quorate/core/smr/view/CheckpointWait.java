@@ -1,4 +1,4 @@
-package dev.quorate.core.smr.replica;
+package dev.quorate.core.smr.view;
 
 import dev.quorate.core.SequenceNumber;
 

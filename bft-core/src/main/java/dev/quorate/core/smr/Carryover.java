@@ -1,0 +1,29 @@
+package dev.quorate.core.smr;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a running replica takes from one epoch into the next, beside its states. A faulty replica can end epochs, and must not
+ * erase any of this by doing so. None of it is stored: a restart begins with {@link #NONE}.
+ *
+ * @param timeoutDoublings how often the view timeout has doubled
+ * @param paces the best periods of the last primaries, oldest first
+ * @param chunks what an unfinished state transfer has fetched, by digest
+ */
+public record Carryover(int timeoutDoublings, List<Pace> paces, SortedMap<Digest, Bytes> chunks) {
+    public static final Carryover NONE = new Carryover(0, List.of(), new TreeMap<>());
+
+    /** How many requests a primary ordered in one period, and how long they waited on average. */
+    public record Pace(ReplicaId primary, long requests, double waitMillis) {}
+
+    public Carryover {
+        paces = List.copyOf(paces);
+        chunks = Collections.unmodifiableSortedMap(new TreeMap<>(chunks));
+    }
+}
