@@ -46,6 +46,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     private final Proposer proposer;
     private final MinStatusHandler statuses;
     private final RequestHandler requests;
+    private final WaitingClients waitingClients;
     private final OldCopy oldCopy;
 
     /** @param predicts whether its service is a {@link dev.quorate.core.PredictingService} */
@@ -69,6 +70,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         viewChanges.set(streams, ordering, proposer);
         statuses = new MinStatusHandler(parts, log, streams, viewChanges);
         requests = new RequestHandler(parts, retransmission()::announce, config.fastReads());
+        waitingClients = new WaitingClients(parts.synchronizer, config.limits());
     }
 
     /** Handles the messages that count, in the order of their streams. */
@@ -124,6 +126,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         viewChanges.proceed();
         if (viewChanges.hasEntered()) {
             starts.onEntered();
+            waitingClients.startOver();
             parts.onEntered();
         }
         execute();
@@ -198,6 +201,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     protected void tick() {
         starts.onTick();
         streams.onTick();
+        waitingClients.onTick();
         ordering.voteForHeld();
     }
 
@@ -209,7 +213,12 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     @Override
     protected void receive(Verified<? extends Message> received) {
         switch (received.message().type()) {
-            case REQUEST -> requests.onRequest(received.as(Request.class));
+            case REQUEST -> {
+                Verified<Request> request = received.as(Request.class);
+                if (requests.onRequest(request)) {
+                    waitingClients.onRepeated(request);
+                }
+            }
             case MIN_PREPARE, MIN_COMMIT, MIN_VIEW_CHANGE, MIN_NEW_VIEW, MIN_PAST -> {
                 Verified<ReplicaMessage> said = received.as(ReplicaMessage.class);
                 if (said.message().replica().equals(parts.self)) {

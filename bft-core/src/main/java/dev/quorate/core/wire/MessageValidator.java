@@ -138,7 +138,10 @@ public final class MessageValidator {
             // First of all: in another epoch its sender may have had another id.
             requireSameEpoch(envelope);
             requirePermitted(envelope, from);
-            return new Validation.Accepted(open(envelope, frame));
+            Verified<? extends Message> verified = open(envelope, frame);
+            boolean isForwarded =
+                    from instanceof Peer.OfReplica && envelope.type().sender() == Sender.CLIENT;
+            return new Validation.Accepted(isForwarded ? verified.forwarded() : verified);
         } catch (RejectedException e) {
             return new Validation.Rejected(e.reason(), e.getMessage());
         }

@@ -18,11 +18,17 @@ public final class Verified<M extends Message> {
     private final M message;
     private final Envelope envelope;
     private final Bytes frame;
+    private final boolean isForwarded;
 
     /** Decoded when it is needed first. Threads that race store equal, immutable values. */
     private UniqueIdentifier ui;
 
     Verified(M message, Envelope envelope, Bytes frame) {
+        this(message, envelope, frame, false);
+    }
+
+    private Verified(M message, Envelope envelope, Bytes frame, boolean isForwarded) {
+        this.isForwarded = isForwarded;
         this.message = message;
         this.envelope = envelope;
         this.frame = frame;
@@ -43,6 +49,16 @@ public final class Verified<M extends Message> {
             throw new ClassCastException("no " + type.getSimpleName() + ": " + message.type());
         }
         return (Verified<T>) this;
+    }
+
+    /** The same message of a client, received from a replica. */
+    Verified<M> forwarded() {
+        return new Verified<>(message, envelope, frame, true);
+    }
+
+    /** Whether this is a client's message that came over the channel of a replica. */
+    public boolean isForwarded() {
+        return isForwarded;
     }
 
     public Envelope envelope() {

@@ -33,14 +33,15 @@ public final class RequestHandler {
         }
     }
 
-    public void onRequest(Verified<Request> request) {
+    /** Answers a request, or has it ordered. Returns whether it is the repeat of one that has a result. */
+    public boolean onRequest(Verified<Request> request) {
         RequestId id = request.message().id();
         if (id.isQuestion()) {
             answerQuestion(id);
-            return;
+            return false;
         }
         if (parts.replies.hasAnsweredAgain(id)) {
-            return; // Before the result is looked up, which copies a large one.
+            return true; // Before the result is looked up, which copies a large one.
         }
         Optional<Result> answer = parts.sessions.answer(id);
         if (answer.isPresent()) {
@@ -49,8 +50,14 @@ public final class RequestHandler {
                 // The primary may have left out a replica whose reply the client needs: show it that it is behind.
                 announce.run();
             }
-            return;
+            return true;
         }
+        offer(request);
+        return false;
+    }
+
+    private void offer(Verified<Request> request) {
+        RequestId id = request.message().id();
         long scheduled = parts.sessions.scheduled(id);
         if (id.number() <= scheduled) {
             return; // With the service right now: its reply is on the way.

@@ -59,13 +59,23 @@ final class PeerViews {
 
     /** The highest view that {@code count} replicas have reached, or ask for. */
     View wantedBy(int count) {
-        Map<ReplicaId, View> highest = new TreeMap<>(reached);
-        wishes.forEach((replica, wish) -> highest.merge(replica, wish.view, PeerViews::later));
-        return highest.values().stream()
+        return wanted().values().stream()
                 .sorted(Comparator.reverseOrder())
                 .skip(count - 1L)
                 .findFirst()
                 .orElse(View.ZERO);
+    }
+
+    /** Whether any replica but {@code self} has reached a view above {@code view}, or asks for one. */
+    boolean isAnotherBeyond(ReplicaId self, View view) {
+        return wanted().entrySet().stream()
+                .anyMatch(wish -> !wish.getKey().equals(self) && wish.getValue().compareTo(view) > 0);
+    }
+
+    private Map<ReplicaId, View> wanted() {
+        Map<ReplicaId, View> highest = new TreeMap<>(reached);
+        wishes.forEach((replica, wish) -> highest.merge(replica, wish.view, PeerViews::later));
+        return highest;
     }
 
     /** The lowest view in which {@code count} replicas at or above {@code view} can meet; empty if there are fewer. */

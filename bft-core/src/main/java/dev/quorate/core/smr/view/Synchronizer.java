@@ -137,6 +137,13 @@ public final class Synchronizer {
         follow();
     }
 
+    /** Suspects the primary, but only if a peer asks for a higher view, or has left for one. */
+    public void supportPeer(String reason) {
+        if (peers.isAnotherBeyond(self, view)) {
+            suspect(reason);
+        }
+    }
+
     private boolean permits(Mode.Permission permission) {
         return mode.get().permits(permission);
     }
