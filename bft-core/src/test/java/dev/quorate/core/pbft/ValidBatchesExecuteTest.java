@@ -12,13 +12,21 @@ import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
+import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinCommit;
+import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Batches;
@@ -115,6 +123,31 @@ class ValidBatchesExecuteTest {
         usigs.get(2).renew(1);
         keys = keys.in(cluster.config(REAL));
         checkpoints.clear();
+        if (keys.config().protocol() == Protocol.PBFT) {
+            beginViewOfPbft(cluster.status(REAL).view(), cluster.status(REAL).primary());
+        } else {
+            beginViewOfMinBft(cluster.status(REAL).view(), cluster.status(REAL).primary());
+        }
+    }
+
+    private void beginViewOfPbft(View view, ReplicaId primary) {
+        StableCertificate begin = StableCertificate.ofBegin(keys.config().epoch());
+        List<Signed<ViewChange>> left = IntStream.range(0, REAL)
+                .mapToObj(id -> send(new ViewChange(new ReplicaId(id), view, begin, List.of()))
+                        .signed())
+                .toList();
+        send(new NewView(primary, view, left, List.of()));
+    }
+
+    private void beginViewOfMinBft(View view, ReplicaId primary) {
+        SequenceNumber begin = keys.config().epoch().begin();
+        List<ReplicaId> voters = IntStream.range(0, HostileBatches.SILENT)
+                .mapToObj(ReplicaId::new)
+                .toList();
+        voters.forEach(id -> send(new MinViewChange(id, view)));
+        long newView = send(new MinNewView(primary, view, begin, voters)).ui().place();
+        Beginning beginning = new Beginning(view, begin, List.of(), newView);
+        voters.forEach(id -> send(new MinAccept(id, view, beginning.digest())));
     }
 
     private boolean hasEpochEnded() {
@@ -173,10 +206,9 @@ class ValidBatchesExecuteTest {
         }
     }
 
-    private Verified<ReplicaMessage> send(ReplicaMessage message) {
+    private <M extends ReplicaMessage> Verified<M> send(M message) {
         int sender = message.replica().value();
-        Verified<ReplicaMessage> sealed =
-                keys.replicaSealer(sender, usigs.get(sender)).seal(message);
+        Verified<M> sealed = keys.replicaSealer(sender, usigs.get(sender)).seal(message);
         cluster.deliver(REAL, sealed);
         return sealed;
     }
