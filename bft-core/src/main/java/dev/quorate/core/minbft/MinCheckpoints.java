@@ -70,11 +70,14 @@ final class MinCheckpoints extends Checkpoints {
     }
 
     /**
-     * The certificate that moves the starts of the streams furthest.
+     * The certificate that moves a start furthest. Of equal ones, that with more signers may move the other starts further.
      *
      * @param gain how far a certificate would move them
      */
     StableCertificate best(ToLongFunction<StableCertificate> gain) {
-        return proofs().stream().max(Comparator.comparingLong(gain)).orElseThrow();
+        return proofs().stream()
+                .max(Comparator.comparingLong(gain)
+                        .thenComparingInt(proof -> proof.checkpoints().size()))
+                .orElseThrow();
     }
 }

@@ -12,6 +12,7 @@ import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
+import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.Request;
@@ -19,6 +20,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.node.CoreFactory;
+import java.time.Duration;
 import java.util.List;
 
 /** View changes of MinBFT in which a faulty replica might have others forget what is committed. */
@@ -204,26 +206,45 @@ public final class MinViewScripts {
     public static void v7TheNextPrimaryLacksTheStableCheckpoint(CoreFactory cores) {
         Scenario scenario = Scripts.tolerating(1, Protocol.MINBFT, cores)
                 .limit(Limit.CHECKPOINT_INTERVAL, 4)
-                .limit(Limit.WINDOW, 12)
+                .limit(Limit.WINDOW, 16)
+                .limit(Limit.PIPELINE_DEPTH, 4)
                 .limit(Limit.MAX_BATCH_REQUESTS, 1)
                 .start();
-        scenario.lose(Flow.of(Stable.class).to(2));
-        scenario.lose(Flow.of(
-                        Checkpoint.class,
-                        checkpoint -> checkpoint.sequenceNumber().value() > 12)
-                .to(2));
-        // The primary orders starts after one window, so the streams start where they were at 12.
-        ScriptedClient client = scenario.client(0);
-        for (int i = 0; i < 21; i++) {
-            client.invoke("add x 1");
-            scenario.runUntil(client::isIdle, LATER);
+        for (int replica : List.of(0, 2)) {
+            scenario.lose(Flow.of(Stable.class).to(replica));
+            scenario.lose(
+                    Flow.of(Checkpoint.class, vote -> vote.sequenceNumber().value() > 16)
+                            .to(replica));
         }
-        scenario.runUntil(() -> scenario.status(1).stable().value() == 20, LATER);
-        assertThat(scenario.status(2).stable().value()).isEqualTo(12);
+        // The primary's pipeline is full until it has all three CHECKPOINTs for 16. So it orders starts with all of
+        // them.
+        Valve checkpoints = scenario.hold(
+                Flow.of(Checkpoint.class, vote -> vote.sequenceNumber().value() == 16)
+                        .to(0));
+        Valve commits = scenario.hold(
+                Flow.of(MinCommit.class, vote -> vote.prepare().sequenceNumber().value() > 20)
+                        .to(0));
+        ScriptedClient client = scenario.client(0);
+        addAtOnce(scenario, client, 2, 8, 8, 2, 1, 1, 1, 1);
+        checkpoints.open();
+        scenario.runFor(Duration.ofMillis(10));
+        commits.open();
+        addAtOnce(scenario, client, 1, 1, 1);
+        scenario.runUntil(() -> scenario.status(1).stable().value() == 28, LATER);
+        assertThat(scenario.status(2).stable().value()).isEqualTo(16);
 
         scenario.lose(Flow.all().across(0));
-        client.invoke("add x 1");
-        scenario.runUntil(client::isIdle, LATER);
-        assertThat(client.results()).containsEntry(22L, "22");
+        addAtOnce(scenario, client, 1);
+        assertThat(client.results()).containsEntry(28L, "28");
+    }
+
+    /** The client sends groups of requests of these sizes, each when it has the results of the one before. */
+    private static void addAtOnce(Scenario scenario, ScriptedClient client, int... groups) {
+        for (int group : groups) {
+            for (int i = 0; i < group; i++) {
+                client.invoke("add x 1");
+            }
+            scenario.runUntil(client::isIdle, LATER);
+        }
     }
 }
