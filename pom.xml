@@ -263,7 +263,7 @@
 
   <profiles>
     <profile>
-      <!-- Every module is tested with the same four libraries. -->
+      <!-- Every module is checked by Error Prone, and tested with the same four libraries. -->
       <id>tests</id>
       <activation>
         <property>
@@ -292,6 +292,33 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <!-- As a part of the compiler, Error Prone is loaded once. As a plugin of javac, it is loaded again for
+                 each module's code and tests, which takes three seconds each time. -->
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerId>javac-with-errorprone</compilerId>
+              </configuration>
+              <dependencies>
+                <dependency>
+                  <groupId>org.codehaus.plexus</groupId>
+                  <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                  <!-- Maven 3.8 cannot load 2.16.2. -->
+                  <version>2.15.0</version>
+                </dependency>
+                <dependency>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </dependency>
+              </dependencies>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <!-- Adds the tests with @Tag("long"). Modules take turns, so that their processes do not compete: see OneModuleAtATime. -->
@@ -330,7 +357,6 @@
                 <compilerArgs combine.self="override">
                   <arg>-XDstringConcat=inline</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
                 <proc>none</proc>
                 <showWarnings>false</showWarnings>
               </configuration>
@@ -456,15 +482,9 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xlint:all,-processing,-serial,-options</arg>
               <arg>-Werror</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</arg>
+              <arg>-XepDisableWarningsInGeneratedCode</arg>
+              <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>

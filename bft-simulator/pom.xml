@@ -31,6 +31,11 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <!-- target/simulate.jar beside target/lib with all that it needs, for ./simulate. Without a binding slf4j is silent:
@@ -38,6 +43,15 @@
   <build>
     <finalName>simulate</finalName>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- Each simulation has a world of its own, so the methods of one class can run side by side, too. -->
+            <junit.jupiter.execution.parallel.mode.default>concurrent</junit.jupiter.execution.parallel.mode.default>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -45,5 +45,10 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -123,6 +123,24 @@
   </build>
 
   <profiles>
+    <!-- Inside Quorate's repository, the tests run only with -Plong. A copy of this project can delete these two. -->
+    <profile>
+      <id>inside-quorate</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../bft-bom/pom.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <skipTests>false</skipTests>
+      </properties>
+    </profile>
     <!-- The versions that Spring Boot 3 brings, with the Netty that Quorate needs. -->
     <profile>
       <id>spring-boot</id>

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ class RotateCommandTest {
     private Path temporary;
 
     @Test
+    @Tag("long")
     void clientsGetTheirKeysInGroupsAndAtMostFReplicasAtATime() throws Exception {
         try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
             String path = cluster.folder().path().toString();

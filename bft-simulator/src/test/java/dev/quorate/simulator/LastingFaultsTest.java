@@ -8,6 +8,7 @@ import dev.quorate.simulator.fault.RunPlan;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -67,6 +68,7 @@ final class LastingFaultsTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("C8 a replica stands still while others write, and handles what has piled up")
+    @Tag("long")
     void c8LongPause(Protocol protocol) {
         happens(
                 protocol,

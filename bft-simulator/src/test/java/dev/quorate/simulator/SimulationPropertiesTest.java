@@ -2,8 +2,6 @@ package dev.quorate.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.stream.LongStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
@@ -13,6 +11,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 
 /**
@@ -20,14 +19,15 @@ import net.jqwik.api.statistics.Statistics;
  * seed is not a smaller run, so jqwik need not look for one: {@code simulate --shrink} does.
  */
 final class SimulationPropertiesTest {
-    /** The same ones each time; those of runs that failed once are the last ones. */
+    /** A few ordinary seeds, and those of runs that failed once. */
     @Provide
-    Arbitrary<Long> fixedSeeds() {
-        List<Long> seeds = LongStream.concat(
-                        LongStream.range(0, 30), LongStream.of(116, 153, 319, 468, 520, 1186, 3007, 3686, 4476))
-                .boxed()
-                .toList();
-        return Arbitraries.of(seeds);
+    Arbitrary<Long> regressionSeeds() {
+        return Arbitraries.of(0L, 1L, 2L, 116L, 153L, 319L, 468L, 520L, 1186L, 3007L, 3686L, 4476L);
+    }
+
+    @Provide
+    Arbitrary<Long> smallSeeds() {
+        return Arbitraries.longs().between(3, 29);
     }
 
     /** Other ones each time, away from the small numbers that everybody tries. */
@@ -37,15 +37,22 @@ final class SimulationPropertiesTest {
     }
 
     @Property(generation = GenerationMode.EXHAUSTIVE, shrinking = ShrinkingMode.OFF)
-    void everyInvariantHolds(@ForAll("fixedSeeds") long seed) {
+    void everyInvariantHolds(@ForAll("regressionSeeds") long seed) {
         SimulationResult result = Simulation.ofRegisters().run(seed).requireHolds();
 
         assertThat(result.coverage().of("invocation completes: OK")).isPositive();
         assertThat(result.undecided()).isEmpty();
     }
 
+    @Property(generation = GenerationMode.EXHAUSTIVE, shrinking = ShrinkingMode.OFF)
+    @Tag("long")
+    void everyInvariantHoldsForSmallSeeds(@ForAll("smallSeeds") long seed) {
+        everyInvariantHolds(seed);
+    }
+
     /** Once in some thousand runs a history is too tangled to decide within the budget: that breaks no invariant. */
     @Property(tries = 40, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF, seed = "1")
+    @Tag("long")
     void everyInvariantHoldsForSeedsThatNobodyHasTried(@ForAll("freshSeeds") long seed) {
         SimulationResult result = Simulation.ofRegisters().run(seed).requireHolds();
 

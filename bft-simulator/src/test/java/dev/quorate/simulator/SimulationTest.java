@@ -6,6 +6,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -153,6 +154,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void runsMeetFaultsOfEveryKind() {
         Coverage all = new Coverage();
         for (long seed = 200; seed < 260; seed++) {

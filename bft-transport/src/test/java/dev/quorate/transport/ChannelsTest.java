@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLServerSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Channels between replicas: who dials, what happens when one breaks, and bounds on what waits. */
@@ -150,6 +151,7 @@ class ChannelsTest {
 
     @Test
     @DisplayName("N11 A peer that never reads has a bounded queue, and slows nobody down")
+    @Tag("long")
     void n11PeerThatNeverReads() throws IOException {
         int size = 512 << 10;
         Reply payload = new Reply(
@@ -184,6 +186,7 @@ class ChannelsTest {
 
     @Test
     @DisplayName("X4 A peer that sends faster than it can be handled waits for itself only")
+    @Tag("long")
     void x4FloodIsStoppedAtTheSource() throws Exception {
         CountDownLatch gate = new CountDownLatch(1);
         AtomicInteger handled = new AtomicInteger();

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Whoever connects again and again does not fill a disk with log lines. */
+@Tag("long")
 class LogFloodTest {
     /** Ids that no other test has: they log at the same time. */
     private static final int SELF = 41;

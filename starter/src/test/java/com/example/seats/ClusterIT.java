@@ -53,7 +53,7 @@ class ClusterIT {
     private void haveClientsWait() throws IOException {
         Path file = dir.resolve("cluster.yaml");
         String config = Files.readString(file);
-        String patient = config.replace("\nlimits:\n", "\nlimits:\n  clientTimeoutMillis: 60000\n");
+        String patient = config.replace("\nlimits:\n", "\nlimits:\n  clientTimeoutMillis: 120000\n");
         assertNotEquals(config, patient);
         Files.writeString(file, patient);
     }

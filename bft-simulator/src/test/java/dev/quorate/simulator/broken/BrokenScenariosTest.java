@@ -34,6 +34,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -280,6 +281,7 @@ final class BrokenScenariosTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
+    @Tag("long")
     void failsWithoutItsRule(String name, Consumer<CoreFactory> script, CoreFactory broken) {
         assertThatCode(() -> script.accept(CoreFactory.PRODUCTION)).doesNotThrowAnyException();
         assertThatThrownBy(() -> script.accept(broken)).isInstanceOf(AssertionError.class);

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ final class MainTest {
     }
 
     @Test
+    @Tag("long")
     void severalJobsGiveTheSameAsOne() {
         simulate("--seeds", "10..15", "--jobs", "1", "--json");
         simulate("--seeds", "10..15", "--jobs", "3", "--json");

@@ -13,6 +13,7 @@ import dev.quorate.simulator.node.CoreFactory;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,6 +68,7 @@ final class MeetingScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("where everything is slow the primary is replaced until patience fits, and not any more then")
+    @Tag("long")
     void everythingIsSlow(Protocol protocol) {
         Scenario scenario = Scripts.tolerating(1, protocol, CoreFactory.PRODUCTION)
                 .clients(4)

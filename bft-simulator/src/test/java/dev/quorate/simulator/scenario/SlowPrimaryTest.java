@@ -6,6 +6,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.PrePrepare;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A primary that orders, but slowly (Clement et al. 2009, section 4.3). The view timeout is a second. */
@@ -45,6 +46,7 @@ final class SlowPrimaryTest {
     }
 
     @Test
+    @Tag("long")
     void p6ChangesOfLoadAreNoReasonToSuspect() {
         int many = 64;
         Scenario scenario = Scenario.pbft(4).clients(many).start();

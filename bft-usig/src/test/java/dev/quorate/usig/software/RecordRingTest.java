@@ -19,6 +19,7 @@ import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +35,17 @@ class RecordRingTest {
 
     @Test
     void d2ARecordCutOffAtAnyByteOfBothCopiesIsTheOldStateOrTheNew() throws IOException {
-        for (int before : RECORDS) {
+        cutOffAtEveryByte(5);
+    }
+
+    @Test
+    @Tag("long")
+    void d2ARecordCutOffAnywhereInTheRingIsTheOldStateOrTheNew() throws IOException {
+        cutOffAtEveryByte(RECORDS);
+    }
+
+    private static void cutOffAtEveryByte(int... records) throws IOException {
+        for (int before : records) {
             MemoryStorage storage = filled(before);
             unsynced(storage, entry(before + 1));
             for (int first = 0; first <= RecordRing.RECORD_BYTES; first++) {
