@@ -98,6 +98,31 @@ final class EpochTest extends History {
         assertThat(machine(1).executed).hasSize(12).isEqualTo(machine(2).executed);
     }
 
+    /** Without the state of an epoch, a replica handles nothing in it, not even its own messages. Nobody else has these. */
+    @Test
+    void c6OwnMessagesThatWaitAreTakenIntoTheNextEpoch() {
+        begin(5);
+        cluster.execute(5);
+        cluster.lose((from, to, type) -> from == 1 && type == MessageType.MIN_COMMIT);
+        cluster.execute(2);
+        cluster.cutOff(1);
+        forget(4);
+        cluster.lose((from, to, type) ->
+                (to == 1 && type == MessageType.STATE_PART) || (from == 1 && type == MessageType.MIN_PAST));
+        cluster.heal(1);
+        cluster.tick(TICKS);
+        assertThat(machine(1).config().epoch().renewals()).isEqualTo(1);
+        forget(4);
+        cluster.tick(3 * TICKS);
+
+        cluster.lose((from, to, type) -> false);
+        cluster.tick(TICKS);
+        cluster.cutOff(0);
+        cluster.cutOff(3);
+        cluster.execute(5);
+        assertThat(machine(2).executed).hasSize(12);
+    }
+
     @Test
     void c7WithMoreThanFReplicasWithoutMemoryNothingGoesOnAndTheySaySo() {
         begin(3);
