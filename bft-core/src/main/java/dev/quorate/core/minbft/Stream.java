@@ -130,7 +130,7 @@ final class Stream {
         if (isOwn) {
             return true;
         } else if (!counts) {
-            return room.hasRoomForBallast(said);
+            return room.hasRoomForIgnored(said);
         }
         // The primary has no choice about what it proposes again.
         return !(said.message() instanceof MinPrepare prepare)
@@ -141,7 +141,7 @@ final class Stream {
     /** Accounts for the room that a handled message takes. */
     private void weigh(long counter, Verified<? extends ReplicaMessage> said) {
         if (idle.contains(counter) || sender.isSettled(said.message())) {
-            room.addBallast(said);
+            room.addIgnored(said);
         } else if (said.message() instanceof MinPrepare prepare && sender.hasChosen(prepare)) {
             room.add(prepare);
         }

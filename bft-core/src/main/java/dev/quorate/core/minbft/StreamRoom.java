@@ -8,11 +8,11 @@ import dev.quorate.core.wire.Verified;
 
 /**
  * Bounds the bytes of one stream's handled messages. Batches in the window have {@code windowBytes}. Messages that only fill their
- * counters are <i>ballast</i>, which has room of its own. Replicas with the same starts count nearly the same, wherever
+ * counters are <i>ignored</i>, and have a quota of their own. Replicas with the same starts count nearly the same, wherever
  * they joined the stream, and {@link #grow} makes up for the rest. So all can read a stream that a new primary has room for.
  */
 final class StreamRoom {
-    private static final long BALLAST_BYTES = 16 << 20;
+    private static final long IGNORED_BYTES = 16 << 20;
 
     /** The size of a vote with the largest UIs. */
     private static final long VOTE_BYTES = 4096;
@@ -24,56 +24,56 @@ final class StreamRoom {
 
     private final Limits limits;
     private final long usual;
-    private long mostBallast;
-    private long ballast;
+    private long mostIgnoredBytes;
+    private long ignoredBytes;
     private boolean hasRefused;
     private ProposedBytes proposed;
 
     StreamRoom(long window, Limits limits) {
         this.limits = limits;
-        this.usual = BALLAST_BYTES + VOTE_BYTES * window;
-        this.mostBallast = usual;
+        this.usual = IGNORED_BYTES + VOTE_BYTES * window;
+        this.mostIgnoredBytes = usual;
         empty();
     }
 
     /** The start has moved, so the usual room is enough again. */
     void shrink() {
-        mostBallast = usual;
+        mostIgnoredBytes = usual;
     }
 
     /** Forgets what was added. */
     void empty() {
-        ballast = 0;
+        ignoredBytes = 0;
         proposed = new ProposedBytes(limits);
     }
 
     /**
      * A status interval has passed without a view. While a correct replica was away, faulty ones may have kept the starts from
-     * moving. Then a correct stream can have any amount of ballast, and no view begins until all have read it.
+     * moving. Then a correct stream can have any amount of ignored messages, and no view begins until all have read it.
      */
     void grow() {
         if (hasRefused || isOverfull()) {
-            mostBallast += GROWTH_BYTES;
+            mostIgnoredBytes += GROWTH_BYTES;
         }
         hasRefused = false;
     }
 
-    boolean hasRoomForBallast(Verified<?> message) {
-        hasRefused = ballast + weight(message) > mostBallast;
+    boolean hasRoomForIgnored(Verified<?> message) {
+        hasRefused = ignoredBytes + weight(message) > mostIgnoredBytes;
         return !hasRefused;
     }
 
-    void addBallast(Verified<?> message) {
-        ballast += weight(message);
+    void addIgnored(Verified<?> message) {
+        ignoredBytes += weight(message);
     }
 
     private static long weight(Verified<?> message) {
         return Footprint.of(message.frame().length()) + OVERHEAD_BYTES;
     }
 
-    /** Whether votes have become ballast after they were handled, and more of them than another replica could read now. */
+    /** Whether votes have become ignored after they were handled, and more of them than another replica could read now. */
     boolean isOverfull() {
-        return ballast > mostBallast;
+        return ignoredBytes > mostIgnoredBytes;
     }
 
     boolean hasRoomFor(MinPrepare prepare) {

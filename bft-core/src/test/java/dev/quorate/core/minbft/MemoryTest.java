@@ -134,7 +134,7 @@ final class MemoryTest extends History {
         assertThat(said(self(), MinAccept.class)).hasSize(1);
     }
 
-    /** The batches that do not count fit until the votes before them become ballast, too. */
+    /** The batches that do not count fit until the votes before them are ignored, too. */
     @Test
     void x4APrimaryDoesNotNameAStreamThatOthersHaveNoRoomFor() {
         beginAs(2, 3);
