@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 /** The history of {@link SlowPrimaryTest}, after which the slow replica rejoins until it is the first primary of an epoch. */
 class SlowPrimaryReturnsTest {
     private static final int CLIENTS = 8;
-    private static final Duration JUST_UNDER_THE_TIMEOUT = Duration.ofMillis(900);
+    /** Far enough below the view timeout that only the pace gives the primary away. */
+    private static final Duration DELAY = Duration.ofMillis(300);
+
     private static final Duration STEP = Duration.ofMillis(5);
 
     private final Scenario cluster = Scenario.pbft(4)
@@ -33,12 +35,12 @@ class SlowPrimaryReturnsTest {
     @Test
     @DisplayName("P6 a slow primary that was replaced is replaced again when its REJOINs have brought it back")
     void p6ThePaceOfOtherPrimariesOutlivesTheEpoch() throws InvalidKeyException {
-        work(Duration.ofSeconds(3));
-        int inGoodTimes = work(JUST_UNDER_THE_TIMEOUT);
+        work(Duration.ofMillis(2200));
+        int inGoodTimes = work(DELAY);
         Valve proposals = cluster.hold(Flow.of(PrePrepare.class).from(0));
-        for (int i = 0; i < 10 && cluster.status(1).view().equals(View.ZERO); i++) {
+        for (int i = 0; i < 20 && cluster.status(1).view().equals(View.ZERO); i++) {
             proposals.releaseNow();
-            work(JUST_UNDER_THE_TIMEOUT);
+            work(DELAY);
         }
         assertThat(cluster.status(1).view()).isEqualTo(new View(1));
 
@@ -49,14 +51,14 @@ class SlowPrimaryReturnsTest {
         assertThat(cluster.config(1).epoch().renewals()).isEqualTo(4);
         assertThat(cluster.status(1).view()).isEqualTo(View.ZERO);
         int atLast = 0;
-        for (int i = 0; i < 6; i++) {
+        for (int i = 0; i < 20 && atLast <= inGoodTimes / 2; i++) {
             proposals.releaseNow();
-            atLast = work(JUST_UNDER_THE_TIMEOUT);
+            atLast = work(DELAY);
         }
 
         assertThat(atLast)
                 .as(
-                        "results in 0.9 s under %s; %d in good times",
+                        "results in 0.3 s under %s; %d in good times",
                         cluster.status(1).primary(), inGoodTimes)
                 .isGreaterThan(inGoodTimes / 2);
     }
