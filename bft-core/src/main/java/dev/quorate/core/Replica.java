@@ -88,7 +88,7 @@ public interface Replica extends AutoCloseable {
         /**
          * The directory of this replica's own USIG, its trusted counter. Required for MinBFT, and unused until the
          * cluster runs that protocol. The replica opens it with the provider and the settings of the cluster's
-         * configuration, keeps drafts of outgoing messages beside it, and is the only one that may use it while it
+         * configuration, and is the only one that may use it while it
          * runs.
          */
         public Builder usig(Path directory) {

@@ -1,7 +1,6 @@
 package dev.quorate.core;
 
 import dev.quorate.core.wire.Sealer;
-import dev.quorate.core.wire.UiDrafts;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.InvalidKeyException;
@@ -78,11 +77,6 @@ public final class TestCluster {
         return sealer(id, key(id), usig);
     }
 
-    /** Of a replica that notes what its USIG certifies. */
-    public Sealer draftingSealer(int id) {
-        return sealer(id, key(id), TestUsigs.of(id), draft -> {});
-    }
-
     public Sealer clientSealer(int id) {
         return sealer(id, key(1000 + id));
     }
@@ -92,13 +86,9 @@ public final class TestCluster {
     }
 
     private Sealer sealer(int id, PrivateKey key, Usig usig) {
-        return sealer(id, key, usig, UiDrafts.NONE);
-    }
 
-    private Sealer sealer(int id, PrivateKey key, Usig usig, UiDrafts drafts) {
         try {
-            return new Sealer(
-                    config.clusterId(), config.epoch().code(), id, SCHEME.signer(key), Optional.of(usig), drafts);
+            return new Sealer(config.clusterId(), config.epoch().code(), id, SCHEME.signer(key), Optional.of(usig));
         } catch (InvalidKeyException e) {
             throw new AssertionError(e);
         }

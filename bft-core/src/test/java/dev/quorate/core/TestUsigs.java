@@ -4,13 +4,18 @@ import dev.quorate.core.wire.UiVerifier;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.IssuedUi;
+import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
+import dev.quorate.usig.UsigVerifier;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Trusted counters that protect nothing, the same at every run. */
 public final class TestUsigs {
@@ -40,6 +45,38 @@ public final class TestUsigs {
         return new Counter(replica, epoch);
     }
 
+    /** Opens {@code own}, as it is, and verifies all. */
+    public static UsigProvider providerOf(Counter own) {
+        return new UsigProvider() {
+            @Override
+            public String name() {
+                return PROVIDER;
+            }
+
+            @Override
+            public UsigIdentity init(UsigContext context, long epoch) {
+                return renew(context, epoch);
+            }
+
+            @Override
+            public UsigIdentity renew(UsigContext context, long epoch) {
+                own.renew(Math.max(epoch, own.epoch + 1));
+                return own.identity();
+            }
+
+            @Override
+            public Usig open(UsigContext context, Optional<KnownCounter> known) {
+                return own;
+            }
+
+            @Override
+            public UsigVerifier verifier(UsigContext context, UsigIdentity identity) {
+                return (message, ui) ->
+                        VERIFIER.verify(new ReplicaId(identity.key().at(0)), message, ui);
+            }
+        };
+    }
+
     private static Bytes certificate(int replica, Digest message, long epoch, long counter) {
         byte[] numbers = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES)
                 .putInt(replica)
@@ -54,6 +91,7 @@ public final class TestUsigs {
         private final int replica;
         private long epoch;
         private long last;
+        private UsigDurability durability = UsigDurability.VOLATILE;
 
         private Counter(int replica, long epoch) {
             this.replica = replica;
@@ -64,7 +102,14 @@ public final class TestUsigs {
         public Counter copy() {
             Counter copy = new Counter(replica, epoch);
             copy.last = last;
+            copy.durability = durability;
             return copy;
+        }
+
+        /** From now on its replica stores drafts for it. */
+        public Counter durable() {
+            durability = UsigDurability.DURABLE;
+            return this;
         }
 
         /** Starts a new epoch. */
@@ -80,7 +125,7 @@ public final class TestUsigs {
 
         @Override
         public UsigDurability durability() {
-            return UsigDurability.VOLATILE;
+            return durability;
         }
 
         @Override

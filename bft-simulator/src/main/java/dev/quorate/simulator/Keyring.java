@@ -16,7 +16,7 @@ import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.kernel.SeededSecureRandom;
 import dev.quorate.simulator.node.CoreFactory;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -29,8 +29,8 @@ final class Keyring implements CoreFactory {
     private final CoreFactory cores;
     private final Seed seed;
     private final SignatureScheme scheme;
-    /** By their public parts; looked up only, never iterated over. */
-    private final Map<PublicKey, Later> later = new HashMap<>();
+    /** By their public parts. */
+    private final Map<PublicKey, Later> later = new LinkedHashMap<>();
 
     /** A key, and the one with which its owner began. */
     private record Later(Identity identity, Identity first) {}
@@ -101,7 +101,15 @@ final class Keyring implements CoreFactory {
 
     @Override
     public ReplicaCore replica(ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
-        return cores.replica(config, in(config, identity), service, usig);
+        return cores.replica(config, identity, service, usig);
+    }
+
+    @Override
+    public List<Identity> laterKeys(Identity first) {
+        return later.values().stream()
+                .filter(key -> key.first().equals(first))
+                .map(Later::identity)
+                .toList();
     }
 
     @Override

@@ -292,9 +292,7 @@ final class SimCluster implements Operator.Machines {
 
     private Function<ClusterConfig, Outbox> byzantine(ReplicaId id, List<ByzantineKind> kinds) {
         Randomness random = world.seed().stream("byzantine", id.value());
-        // What it says behind its state machine's back is in no log: a counter that goes back to that would be
-        // repeated.
-        world.usigs().set(id, UsigDurability.DURABLE);
+        world.usigs().share(id);
         List<Behaviour> behaviours = new ArrayList<>();
         for (ByzantineKind kind : kinds) {
             world.coverage().count("byzantine replica: " + kind);
@@ -328,6 +326,7 @@ final class SimCluster implements Operator.Machines {
 
     private void addTwins(ReplicaId id) {
         world.coverage().count("byzantine replica: TWINS");
+        world.usigs().share(id);
         Twins both = new Twins(world.scheduler(), world.seed().stream("twins", id.value()));
         both.set(twin(id, both, true), twin(id, both, false));
         twins.add(both);

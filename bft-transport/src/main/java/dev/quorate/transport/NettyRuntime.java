@@ -4,11 +4,12 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
+import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.RuntimeProvider;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.ClientRuntime;
-import dev.quorate.transport.driver.LastingReplica;
+import dev.quorate.transport.driver.NettyReplica;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import java.io.IOException;
 import java.util.List;
@@ -22,7 +23,7 @@ public final class NettyRuntime implements RuntimeProvider {
     @Override
     public Replica start(ReplicaSetup setup) throws IOException {
         NettyVersion.require(NettyRuntime.class.getClassLoader());
-        return LastingReplica.start(setup);
+        return NettyReplica.start(setup, Platform.PRODUCTION, TransportLimits::of);
     }
 
     @Override
@@ -43,8 +44,8 @@ public final class NettyRuntime implements RuntimeProvider {
      * @throws IllegalArgumentException if another runtime started it
      */
     public static ReplicaMetrics metrics(Replica replica) {
-        if (replica instanceof LastingReplica lasting) {
-            return lasting.metrics();
+        if (replica instanceof NettyReplica own) {
+            return own.metrics();
         }
         throw new IllegalArgumentException("not a replica of this runtime");
     }

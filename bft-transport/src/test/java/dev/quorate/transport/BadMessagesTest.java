@@ -34,7 +34,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.TransportLimits;
-import dev.quorate.transport.driver.ReplicaRuntime;
+import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -50,7 +50,7 @@ class BadMessagesTest {
 
     private LocalCluster cluster;
     private FakeProtocol protocol;
-    private ReplicaRuntime replica;
+    private NettyReplica replica;
     private TestPeer primary;
     private TestPeer client;
 

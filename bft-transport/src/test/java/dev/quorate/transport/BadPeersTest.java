@@ -21,7 +21,7 @@ import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.SpareFiles;
 import dev.quorate.transport.channel.TransportLimits;
-import dev.quorate.transport.driver.ReplicaRuntime;
+import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +41,7 @@ class BadPeersTest {
 
     private LocalCluster cluster;
     private FakeProtocol protocol;
-    private ReplicaRuntime replica;
+    private NettyReplica replica;
 
     @BeforeEach
     void start() throws IOException {

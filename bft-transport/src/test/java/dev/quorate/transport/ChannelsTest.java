@@ -21,7 +21,7 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.TransportLimits;
-import dev.quorate.transport.driver.ReplicaRuntime;
+import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -53,8 +53,8 @@ class ChannelsTest {
     void theFirstEventIsStartedAndEachConnectionIsAnnounced() throws IOException {
         FakeProtocol zero = new FakeProtocol();
         FakeProtocol one = new FakeProtocol();
-        try (ReplicaRuntime first = ReplicaRig.start(cluster, 0, zero);
-                ReplicaRuntime second = ReplicaRig.start(cluster, 1, one)) {
+        try (NettyReplica first = ReplicaRig.start(cluster, 0, zero);
+                NettyReplica second = ReplicaRig.start(cluster, 1, one)) {
             eventually().until(() -> connectionsOf(zero, 1).size() == 1);
             eventually().until(() -> connectionsOf(one, 0).size() == 1);
             assertThat(zero.events()).first().isInstanceOf(Event.Started.class);
@@ -69,7 +69,7 @@ class ChannelsTest {
     void n5ReconnectsAfterADrop() throws IOException {
         FakeProtocol protocol = new FakeProtocol();
         try (SSLServerSocket server = TestPeer.listen(cluster.port(1), cluster.replica(1));
-                ReplicaRuntime replica = ReplicaRig.start(cluster, 0, protocol)) {
+                NettyReplica replica = ReplicaRig.start(cluster, 0, protocol)) {
             for (int round = 1; round <= 3; round++) {
                 int expected = round;
                 try (TestPeer peer = TestPeer.accept(server)) {
@@ -92,10 +92,10 @@ class ChannelsTest {
     void c1RestartedReplicaIsConnectedAgain() throws IOException {
         FakeProtocol lower = new FakeProtocol();
         FakeProtocol higher = new FakeProtocol();
-        try (ReplicaRuntime zero = ReplicaRig.start(cluster, 0, lower)) {
+        try (NettyReplica zero = ReplicaRig.start(cluster, 0, lower)) {
             for (int round = 1; round <= 3; round++) {
                 int expected = round;
-                try (ReplicaRuntime one = ReplicaRig.start(cluster, 1, higher)) {
+                try (NettyReplica one = ReplicaRig.start(cluster, 1, higher)) {
                     eventually()
                             .until(() -> connectionsOf(lower, 1).size() == expected
                                     && connectionsOf(higher, 0).size() == expected);
@@ -109,7 +109,7 @@ class ChannelsTest {
     @Test
     void theNewestConnectionOfAReplicaReplacesTheOneBefore() throws IOException {
         FakeProtocol protocol = new FakeProtocol();
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol);
+        try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol);
                 TestPeer old = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0)) {
             eventually().until(() -> connectionsOf(protocol, 0).size() == 1);
             try (TestPeer current = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0)) {
@@ -129,7 +129,7 @@ class ChannelsTest {
     @DisplayName("K2 Another replica at the place of the dialled one")
     void k2WrongReplicaAnswers() throws IOException {
         try (SSLServerSocket server = TestPeer.listen(cluster.port(1), cluster.replica(2));
-                ReplicaRuntime replica = ReplicaRig.start(cluster, 0, new FakeProtocol());
+                NettyReplica replica = ReplicaRig.start(cluster, 0, new FakeProtocol());
                 TestPeer peer = TestPeer.accept(server)) {
             peer.awaitClosed();
             eventually().until(() -> rejections(replica, RejectionReason.WRONG_SENDER) > 0);
@@ -141,7 +141,7 @@ class ChannelsTest {
     @DisplayName("K2 A client's key at the place of the dialled replica")
     void k2ClientAnswersInPlaceOfAReplica() throws IOException {
         try (SSLServerSocket server = TestPeer.listen(cluster.port(1), cluster.client(0));
-                ReplicaRuntime replica = ReplicaRig.start(cluster, 0, new FakeProtocol());
+                NettyReplica replica = ReplicaRig.start(cluster, 0, new FakeProtocol());
                 TestPeer peer = TestPeer.accept(server)) {
             peer.awaitClosed();
             eventually().until(() -> rejections(replica, RejectionReason.WRONG_SENDER) > 0);
@@ -164,7 +164,7 @@ class ChannelsTest {
                 event -> event instanceof Event.Received ? List.of(new Effect.Broadcast(large)) : List.of());
         long queue = TransportLimits.of(cluster.config()).replica().outgoingBytes();
         int rounds = (int) (2 * queue / size);
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 3, protocol);
+        try (NettyReplica replica = ReplicaRig.start(cluster, 3, protocol);
                 TestPeer deaf = TestPeer.member(cluster, cluster.port(3), cluster.replica(0), 0);
                 TestPeer reader = TestPeer.member(cluster, cluster.port(3), cluster.replica(1), 0)) {
             eventually().until(() -> replica.status().connectedReplicas().size() == 2);
@@ -200,7 +200,7 @@ class ChannelsTest {
         int bound = TransportLimits.of(cluster.config()).client().incomingFrames();
         var request = cluster.clientSealer(0)
                 .seal(new Request(new RequestId(new ClientId(0), 1, 1), Bytes.wrap(new byte[4096])));
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 3, protocol);
+        try (NettyReplica replica = ReplicaRig.start(cluster, 3, protocol);
                 TestPeer client = TestPeer.member(cluster, cluster.port(3), cluster.client(0), 1)) {
             CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> send(client, request.frame(), flood));
             eventually().until(() -> replica.metrics().framesReceived() >= bound);

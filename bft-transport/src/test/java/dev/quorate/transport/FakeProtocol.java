@@ -28,7 +28,7 @@ public final class FakeProtocol implements ReplicaProtocol {
 
     @Override
     public List<Effect> handle(Event event) {
-        if (!(event instanceof Event.Drained || event instanceof Event.ClockRead)) {
+        if (!(event instanceof Event.Recovered || event instanceof Event.Drained || event instanceof Event.ClockRead)) {
             events.add(event);
         }
         return answers.apply(event);

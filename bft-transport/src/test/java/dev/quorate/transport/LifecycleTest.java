@@ -25,7 +25,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.LocalCluster;
-import dev.quorate.transport.driver.ReplicaRuntime;
+import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -131,7 +131,7 @@ class LifecycleTest {
                         new Effect.Report(new Notice.Committed(View.ZERO, new SequenceNumber(9), Digest.sha256())),
                         new Effect.Halt("a test says so"))
                 : List.of());
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol);
+        try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol);
                 TestPeer peer = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0)) {
             peer.awaitClosed();
             eventually().until(() -> !replica.isRunning());
@@ -146,7 +146,7 @@ class LifecycleTest {
     void aReplicaThatHaltsAtOnceDoesNotListen() throws IOException {
         FakeProtocol protocol = new FakeProtocol(
                 event -> event instanceof Event.Started ? List.of(new Effect.Halt("a test says so")) : List.of());
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol)) {
+        try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol)) {
             eventually().until(() -> !replica.isRunning());
             eventually()
                     .untilAsserted(() -> assertThatThrownBy(
@@ -179,12 +179,13 @@ class LifecycleTest {
         };
         Effect start = new Effect.StartTimer(TIMER, Duration.ofMillis(1));
         FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Started ? List.of(start) : List.of());
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol, observer)) {
+        try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol, observer)) {
             eventually().until(() -> heard.stream().anyMatch(Event.Drained.class::isInstance));
             assertThat(replica.isRunning()).isTrue();
         }
         assertThat(heard)
                 .satisfiesExactly(
+                        first -> assertThat(first).isInstanceOf(Event.Recovered.class),
                         first -> assertThat(first).isInstanceOf(Event.Started.class),
                         second -> assertThat(second).isEqualTo(start),
                         third -> assertThat(third).isInstanceOf(Event.ClockRead.class),
@@ -201,7 +202,7 @@ class LifecycleTest {
             }
             return List.of(new Effect.StartTimer(TIMER, Duration.ofMillis(5)));
         });
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol)) {
+        try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol)) {
             eventually().until(() -> !replica.isRunning());
             assertThat(replica.status().ordered()).isEqualTo(new SequenceNumber(3));
         }
@@ -212,7 +213,7 @@ class LifecycleTest {
         FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Started
                 ? List.of(new Effect.TakeSnapshot(new SequenceNumber(1), Bookkeeping.of(Bytes.EMPTY)))
                 : List.of());
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol, new BrokenService())) {
+        try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol, new BrokenService())) {
             eventually().until(() -> !replica.isRunning());
         }
     }
@@ -276,7 +277,7 @@ class LifecycleTest {
                         new Effect.StopTimer(stopped),
                         new Effect.StartTimer(other, Duration.ofMillis(100)))
                 : List.of());
-        try (ReplicaRuntime replica = ReplicaRig.start(cluster, 1, protocol)) {
+        try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol)) {
             eventually().until(() -> protocol.events().contains(new Event.TimerFired(other)));
             assertThat(replica.isRunning()).isTrue();
             assertThat(protocol.events())

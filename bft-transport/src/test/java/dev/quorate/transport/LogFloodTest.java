@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import dev.quorate.testing.LocalCluster;
-import dev.quorate.transport.driver.ReplicaRuntime;
+import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,7 +31,7 @@ class LogFloodTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("dev.quorate.transport");
     private final Lines lines = new Lines();
     private LocalCluster cluster;
-    private ReplicaRuntime replica;
+    private NettyReplica replica;
 
     @BeforeEach
     void start() throws IOException {

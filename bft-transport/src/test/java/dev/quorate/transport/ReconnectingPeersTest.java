@@ -18,7 +18,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.TransportLimits;
-import dev.quorate.transport.driver.ReplicaRuntime;
+import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -39,7 +39,7 @@ class ReconnectingPeersTest {
         return List.of();
     });
     private LocalCluster cluster;
-    private ReplicaRuntime replica;
+    private NettyReplica replica;
 
     private void awaitGate() {
         try {

@@ -1,19 +1,23 @@
 package dev.quorate.transport;
 
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.pbft.PbftRules;
+import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.runtime.ReplicaSetup;
+import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.TransportLimits;
-import dev.quorate.transport.driver.ReplicaRuntime;
+import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,26 +26,26 @@ import java.util.Optional;
 public final class ReplicaRig {
     private ReplicaRig() {}
 
-    public static ReplicaRuntime start(LocalCluster cluster, int id, ReplicaProtocol protocol) throws IOException {
+    public static NettyReplica start(LocalCluster cluster, int id, ReplicaProtocol protocol) throws IOException {
         return start(cluster, id, protocol, TransportLimits.of(cluster.config()));
     }
 
-    public static ReplicaRuntime start(LocalCluster cluster, int id, ReplicaProtocol protocol, TransportLimits limits)
+    public static NettyReplica start(LocalCluster cluster, int id, ReplicaProtocol protocol, TransportLimits limits)
             throws IOException {
         return start(cluster, id, protocol, limits, new Counter(), ReplicaObserver.NONE);
     }
 
-    public static ReplicaRuntime start(
-            LocalCluster cluster, int id, ReplicaProtocol protocol, ReplicatedService service) throws IOException {
+    public static NettyReplica start(LocalCluster cluster, int id, ReplicaProtocol protocol, ReplicatedService service)
+            throws IOException {
         return start(cluster, id, protocol, TransportLimits.of(cluster.config()), service, ReplicaObserver.NONE);
     }
 
-    public static ReplicaRuntime start(LocalCluster cluster, int id, ReplicaProtocol protocol, ReplicaObserver observer)
+    public static NettyReplica start(LocalCluster cluster, int id, ReplicaProtocol protocol, ReplicaObserver observer)
             throws IOException {
         return start(cluster, id, protocol, TransportLimits.of(cluster.config()), new Counter(), observer);
     }
 
-    private static ReplicaRuntime start(
+    private static NettyReplica start(
             LocalCluster cluster,
             int id,
             ReplicaProtocol protocol,
@@ -49,12 +53,18 @@ public final class ReplicaRig {
             ReplicatedService service,
             ReplicaObserver observer)
             throws IOException {
-        ReplicaCore core = new ReplicaCore(
-                new ReplicaId(id),
-                new MessageValidator(cluster.config(), new PbftRules(cluster.config())),
-                protocol,
-                new ServiceRunner(service, cluster.config().limits()),
-                cluster.replicaSealer(id));
+        Platform platform = new Platform() {
+            @Override
+            public ReplicaCore core(
+                    ClusterConfig config, Identity identity, ReplicatedService given, Optional<ReplicaUsig> usig) {
+                return new ReplicaCore(
+                        new ReplicaId(id),
+                        new MessageValidator(config, new PbftRules(config)),
+                        protocol,
+                        new ServiceRunner(given, config.limits()),
+                        cluster.replicaSealer(id));
+            }
+        };
         ReplicaSetup setup = new ReplicaSetup(
                 cluster.config(),
                 cluster.replica(id),
@@ -64,7 +74,7 @@ public final class ReplicaRig {
                 Optional.empty(),
                 Optional.empty(),
                 false);
-        return ReplicaRuntime.start(setup, core, limits);
+        return NettyReplica.start(setup, platform, config -> limits);
     }
 
     public static TransportLimits withHandshakes(TransportLimits limits, Duration timeout, int maxUnauthenticated) {
@@ -141,7 +151,7 @@ public final class ReplicaRig {
                 limits.clientSide());
     }
 
-    public static long rejections(ReplicaRuntime replica, RejectionReason reason) {
+    public static long rejections(NettyReplica replica, RejectionReason reason) {
         return replica.metrics().rejections().get(reason);
     }
 }

@@ -13,16 +13,14 @@ import java.util.List;
  * {@link UsigDurability#DURABLE} USIG
  *
  * <ol>
- *   <li>writes the message and the counter that it expects, {@code lastCounter() + 1}, to its log, and syncs it;
- *   <li>calls {@link #createUi}, sends the message with its identifier, and writes the identifier to its log;
- *   <li>calls {@link #confirm} once that is synced, so that the USIG may forget.
+ *   <li>writes the message to its log, and syncs it;
+ *   <li>calls {@link #createUi}, writes the message with its identifier to its log, syncs it, and sends it;
+ *   <li>calls {@link #confirm} for what is synced, so that the USIG may forget.
  * </ol>
  *
- * After a crash it opens the USIG and looks at {@link #lastCounter}: for messages of its log up to that counter it takes
- * the identifiers that it lacks from {@link #certificatesAfter}; for one above it, it calls {@link #createUi} again. An
- * identifier for a message that its log does not have means that somebody else used the USIG, or that the log was lost:
- * then it needs a new epoch. The runtime of {@code bft-transport} keeps the messages of the first step beside the USIG
- * instead of in the log, and does not sync them: that is enough after a kill, and not always after a loss of power.
+ * After a crash it opens the USIG and looks at {@link #lastCounter}. For messages that its log has only without their
+ * identifiers, it takes these from {@link #certificatesAfter}. An identifier for a message that its log does not have means
+ * that somebody else used the USIG, or that the log was lost: then it needs a new epoch.
  *
  * <p>With {@link UsigDurability#LOG} it writes message and identifier together and sends neither before both are
  * synced; before its first identifier of an epoch it syncs {@code (epoch, lastCounter)}.

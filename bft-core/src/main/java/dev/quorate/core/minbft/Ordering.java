@@ -70,7 +70,7 @@ final class Ordering implements Proposer.Ordering {
         }
         MinPrepare prepare = new MinPrepare(parts.self, view, at, batch.digest(), 0, Optional.of(batch));
         noteProposed(prepare);
-        streams.say(() -> prepare);
+        streams.send(prepare);
     }
 
     /** Until the streams are known, this replica may have proposed something else before a restart. */
@@ -155,7 +155,7 @@ final class Ordering implements Proposer.Ordering {
             case ACCEPTED -> {
                 inView.voted = true;
                 MinPrepare header = inView.proposal.message().header();
-                streams.say(() -> new MinCommit(parts.self, header, inView.proposal.ui()));
+                streams.send(new MinCommit(parts.self, header, inView.proposal.ui()));
             }
             case REFUSED -> {
                 parts.effects.reject(RejectionReason.UNACCEPTABLE_VALUES, inView.proposal);

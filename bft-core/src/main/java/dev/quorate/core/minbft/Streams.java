@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The streams of all replicas, including this one. A message is handled after everything before it in its stream. It waits, and
@@ -43,7 +42,7 @@ final class Streams {
     private final ReplicaParts parts;
     private final Function<View, Optional<Beginning>> beginnings;
     private final Handler handler;
-    private final Voice voice;
+    private final CertifiedSender certifier;
     private final List<Stream> streams = new ArrayList<>();
     /** Where the streams start; null until this replica has a state of this epoch. */
     private Starts starts;
@@ -61,7 +60,7 @@ final class Streams {
         this.parts = parts;
         this.beginnings = beginnings;
         this.handler = handler;
-        this.voice = new Voice(parts, this::onSaid);
+        this.certifier = new CertifiedSender(parts, this::onCertified);
         for (int i = 0; i < parts.quorums.n(); i++) {
             ReplicaId id = new ReplicaId(i);
             streams.add(new Stream(id, id.equals(parts.self), rules, parts.window.length(), parts.limits));
@@ -98,23 +97,23 @@ final class Streams {
     // --- this replica's own stream
 
     /** Sends a message with a UI. This replica handles it, too, and stores it before it leaves. */
-    void say(Supplier<? extends ReplicaMessage> message) {
-        voice.say(message);
+    void send(ReplicaMessage message) {
+        certifier.send(message);
     }
 
-    private void onSaid(Verified<ReplicaMessage> message) {
+    private void onCertified(Verified<ReplicaMessage> message) {
         persist(message);
         parts.effects.add(new Effect.Broadcast(message));
         accept(message);
     }
 
-    /** Whether a message waits until what it depends on is durable. */
-    boolean hasUnsaid() {
-        return voice.isWaiting();
+    /** Whether a message waits for its UI. */
+    boolean hasUnsent() {
+        return certifier.isWaiting();
     }
 
     void onDurable(long ticket) {
-        voice.onDurable(ticket);
+        certifier.onDurable(ticket);
     }
 
     // --- in order
@@ -199,9 +198,6 @@ final class Streams {
             newestOwn = Optional.of(said);
         } else {
             persist(said);
-            if (said.message() instanceof MinPrepare) {
-                voice.restOn();
-            }
         }
         if (counts) {
             handler.handle(said);
@@ -364,6 +360,7 @@ final class Streams {
         }
         // This may be the only record of the USIG's counter.
         newestOwn.ifPresent(this::persistIfGone);
+        certifier.persistAgain();
     }
 
     /** A message that was handled or sent before a restart. */
@@ -386,11 +383,6 @@ final class Streams {
                 .filter(newest -> newest.ui().place() < own().start())
                 .ifPresent(newest ->
                         own().sender.resume(newest.message(), newest.ui().place()));
-    }
-
-    /** The next messages depend on a record that has just been persisted. */
-    void restOn() {
-        voice.restOn();
     }
 
     /**

@@ -103,7 +103,7 @@ final class ViewChanges {
                 && view.compareTo(said) > 0
                 && view.compareTo(streams.own().sender.view()) > 0) {
             said = view;
-            streams.say(() -> new MinViewChange(parts.self, view));
+            streams.send(new MinViewChange(parts.self, view));
         }
     }
 
@@ -113,7 +113,7 @@ final class ViewChanges {
     void proceed() {
         View view = parts.view();
         if (parts.synchronizer.isActive()
-                || streams.hasUnsaid()
+                || streams.hasUnsent()
                 || !streams.areKnown()
                 || !streams.own().sender.view().equals(view)) {
             return;
@@ -140,7 +140,7 @@ final class ViewChanges {
                 .sorted()
                 .toList();
         if (quorum.contains(parts.self) && quorum.size() == rules.left(parts.quorums)) {
-            streams.say(() -> new MinNewView(parts.self, view, parts.window.low(), quorum));
+            streams.send(new MinNewView(parts.self, view, parts.window.low(), quorum));
         }
     }
 
@@ -236,7 +236,7 @@ final class ViewChanges {
                     : parts.sealer.seal(new MinBegin(parts.self, begin.beginning(), begin.accepts()));
             begun.put(view, own);
             persist(own);
-            streams.restOn();
+
             begin.accepts()
                     .forEach(accept ->
                             parts.synchronizer.onPeerView(accept.message().replica(), view));

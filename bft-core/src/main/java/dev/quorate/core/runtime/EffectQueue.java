@@ -1,7 +1,7 @@
 package dev.quorate.core.runtime;
 
 import dev.quorate.core.smr.Effect;
-import dev.quorate.core.storage.StoreException;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -19,26 +19,23 @@ public final class EffectQueue {
      */
     public interface Store {
         /** Keeps all of the records, in this order, with one sync. */
-        void persist(List<Effect.Persist> records) throws StoreException;
+        void persist(List<Effect.Persist> records) throws IOException;
 
         /** Forgets what is not needed any more. */
-        void carryOut(Effect.Discard discard) throws StoreException;
-
-        /** Records how the epoch ended. From now on the store belongs to the next one. */
-        void endEpoch(Effect.EndEpoch end) throws StoreException;
+        void discard(Effect.Discard discard) throws IOException;
     }
 
     /** Something that the store does. */
     @FunctionalInterface
-    public interface Deed {
-        void run() throws StoreException;
+    public interface StoreAction {
+        void run() throws IOException;
     }
 
     /** How a driver waits for the store: production by having its thread wait, a simulation by letting virtual time pass. */
     @FunctionalInterface
     public interface Waiting {
-        /** Runs {@code deed}, and then {@code then}, now or later. If the deed fails, ends the replica instead. */
-        void await(Deed deed, Runnable then);
+        /** Runs {@code action}, and then {@code then}, now or later. If the action fails, ends the replica instead. */
+        void await(StoreAction action, Runnable then);
     }
 
     private final Store store;
@@ -109,10 +106,10 @@ public final class EffectQueue {
         if (effect instanceof Effect.Persist) {
             durable--; // It was carried out with all others of its group.
         } else if (effect instanceof Effect.Discard discard) {
-            await(() -> store.carryOut(discard), effect);
-        } else if (effect instanceof Effect.EndEpoch end) {
+            await(() -> store.discard(discard), () -> carryOut.accept(effect));
+        } else if (effect instanceof Effect.EndEpoch) {
             queue.clear(); // Nothing follows.
-            await(() -> store.endEpoch(end), effect);
+            carryOut.accept(effect);
         } else {
             carryOut.accept(effect);
         }
@@ -131,13 +128,9 @@ public final class EffectQueue {
         });
     }
 
-    private void await(Deed deed, Effect effect) {
-        await(deed, () -> carryOut.accept(effect));
-    }
-
-    private void await(Deed deed, Runnable then) {
+    private void await(StoreAction action, Runnable then) {
         storeIsBusy = true;
-        waiting.await(deed, () -> {
+        waiting.await(action, () -> {
             storeIsBusy = false;
             then.run();
             apply();

@@ -15,7 +15,6 @@ import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.wire.ClientKeys;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Sealer;
-import dev.quorate.core.wire.UiDrafts;
 import dev.quorate.core.wire.UiVerifier;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
@@ -47,25 +46,11 @@ public record ReplicaCore(
      */
     public static ReplicaCore create(
             ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
-        return create(config, identity, new ServiceRunner(service, config.limits()), usig);
-    }
-
-    /** The same replica in the next epoch: its service goes on. The parts of the last epoch are not to be used any more. */
-    public ReplicaCore next(ClusterConfig config, Identity identity, Optional<ReplicaUsig> usig) {
-        return create(config, identity, service.in(config.limits()), usig);
-    }
-
-    private static ReplicaCore create(
-            ClusterConfig config, Identity identity, ServiceRunner runner, Optional<ReplicaUsig> usig) {
+        ServiceRunner runner = new ServiceRunner(service, config.limits());
         Signer signer = signer(config, identity);
         ReplicaId id = idOf(config, signer);
         Sealer sealer = new Sealer(
-                config.clusterId(),
-                config.epoch().code(),
-                id.value(),
-                signer,
-                usig.map(ReplicaUsig::own),
-                usig.map(ReplicaUsig::drafts).orElse(UiDrafts.NONE));
+                config.clusterId(), config.epoch().code(), id.value(), signer, usig.flatMap(ReplicaUsig::own));
         return switch (config.protocol()) {
             case PBFT ->
                 new ReplicaCore(
@@ -85,6 +70,11 @@ public record ReplicaCore(
                         sealer);
             }
         };
+    }
+
+    /** The same parts around another service runner. */
+    ReplicaCore with(ServiceRunner runner) {
+        return new ReplicaCore(id, validator, protocol, runner, sealer);
     }
 
     /**

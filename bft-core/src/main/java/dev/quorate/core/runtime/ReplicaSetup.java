@@ -56,9 +56,4 @@ public record ReplicaSetup(
         Objects.requireNonNull(storage);
         Objects.requireNonNull(files);
     }
-
-    /** The same replica in another epoch, with one new observer in place of the old observer and listener. */
-    public ReplicaSetup in(ClusterConfig epoch, Identity by, ReplicaObserver watch) {
-        return new ReplicaSetup(epoch, by, service, watch, Optional.empty(), usig, storage, bootstrap, files);
-    }
 }

@@ -16,6 +16,7 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.Signer;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigDurability;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public final class Sealer {
     private final int self;
     private final Signer signer;
     private final Optional<Usig> usig;
-    private final UiDrafts drafts;
+
     private final Authenticators authenticators;
 
     /**
@@ -42,13 +43,7 @@ public final class Sealer {
 
     /** The same for a replica with a USIG. What carries a UI may only be sealed by one thread at a time. */
     public Sealer(Bytes clusterId, long membershipEpoch, int self, Signer signer, Optional<Usig> usig) {
-        this(clusterId, membershipEpoch, self, signer, usig, UiDrafts.NONE);
-    }
-
-    /** The same for a replica with a USIG that survives a restart. */
-    public Sealer(
-            Bytes clusterId, long membershipEpoch, int self, Signer signer, Optional<Usig> usig, UiDrafts drafts) {
-        this(clusterId, membershipEpoch, self, signer, usig, drafts, Authenticators.NONE);
+        this(clusterId, membershipEpoch, self, signer, usig, Authenticators.NONE);
     }
 
     private Sealer(
@@ -57,11 +52,10 @@ public final class Sealer {
             int self,
             Signer signer,
             Optional<Usig> usig,
-            UiDrafts drafts,
             Authenticators authenticators) {
         this.authenticators = authenticators;
         this.usig = usig;
-        this.drafts = drafts;
+
         this.clusterId = clusterId;
         this.membershipEpoch = membershipEpoch;
         this.self = self;
@@ -71,25 +65,31 @@ public final class Sealer {
     /** For a client, which also authenticates its requests to each replica individually. */
     public static Sealer ofClient(ClusterConfig config, ClientId self, Signer signer, Authenticators authenticators) {
         return new Sealer(
-                config.clusterId(),
-                config.epoch().code(),
-                self.value(),
-                signer,
-                Optional.empty(),
-                UiDrafts.NONE,
-                authenticators);
+                config.clusterId(), config.epoch().code(), self.value(), signer, Optional.empty(), authenticators);
     }
 
-    /**
-     * Whether messages are saved as drafts before they get a UI, and so may outlive records that are not durable yet.
-     */
-    public boolean keepsDrafts() {
-        return drafts.outliveCrashes();
+    /** Whether the counter survives a crash, so that a message needs a durable {@linkplain Drafts draft} before its UI. */
+    public boolean needsDrafts() {
+        return usig().durability() == UsigDurability.DURABLE;
+    }
+
+    /** The frame that {@link #seal} makes of a message, without its UI. */
+    public Bytes draft(ReplicaMessage message) {
+        return MessageCodec.encode(alone(message).beside(bodyOf(message)));
+    }
+
+    /** Whether the USIG has room for another identifier that is not confirmed. */
+    public boolean canCertify() {
+        return usig().lastCounter() - usig().lastConfirmed() < usig().maxUnconfirmed();
+    }
+
+    private Usig usig() {
+        return usig.orElseThrow(() -> new IllegalStateException("this replica has no USIG"));
     }
 
     /** The place that the next message with a UI gets in this replica's stream. */
     public long nextPlace() {
-        Usig own = usig.orElseThrow(() -> new IllegalStateException("no USIG"));
+        Usig own = usig();
         return UniqueIdentifier.firstPlace(own.identity().epoch()) + own.lastCounter();
     }
 
@@ -201,12 +201,9 @@ public final class Sealer {
     }
 
     private UniqueIdentifier createUi(Envelope unsigned) {
-        Usig own = usig.orElseThrow(() -> new IllegalStateException("no USIG for " + unsigned.type()));
+
         try {
-            if (drafts != UiDrafts.NONE) {
-                drafts.note(MessageCodec.encode(unsigned));
-            }
-            return own.createUi(Digest.sha256(unsigned.signedBytes()));
+            return usig().createUi(Digest.sha256(unsigned.signedBytes()));
         } catch (IOException e) {
             throw new UncheckedIOException("the USIG does not work", e);
         }

@@ -30,15 +30,14 @@ final class Keys {
         return cluster.config();
     }
 
-    /** Of a replica in one epoch, which notes what its USIG certifies. */
+    /** Of a replica in one epoch. */
     Sealer sealer(ClusterConfig config, int replica, Usig usig) {
         return new Sealer(
                 config.clusterId(),
                 config.epoch().code(),
                 replica,
                 signer(cluster.replica(replica)),
-                Optional.of(usig),
-                draft -> {});
+                Optional.of(usig));
     }
 
     /** The client's request with that number, in one epoch. */

@@ -14,6 +14,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.smr.state.TestImages;
+import dev.quorate.core.wire.Drafts;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -70,7 +71,7 @@ final class Machine {
     Machine(Cluster cluster, int id) {
         this.cluster = cluster;
         this.id = new ReplicaId(id);
-        this.usig = TestUsigs.of(id);
+        this.usig = TestUsigs.of(id).durable();
         this.membership = Membership.of(cluster.first, this.id);
     }
 
@@ -97,6 +98,12 @@ final class Machine {
         return records.size();
     }
 
+    long drafts() {
+        return records.stream()
+                .filter(record -> Drafts.isDraft(record.record()))
+                .count();
+    }
+
     long storedBytes() {
         return records.stream().mapToLong(record -> record.record().length()).sum();
     }
@@ -111,7 +118,10 @@ final class Machine {
     void restart() {
         handling = false; // It may have halted.
         List<Verified<? extends Message>> kept = new ArrayList<>();
-        records.forEach(record -> kept.add(accepted(record.record())));
+        records.stream()
+                .map(Effect.Persist::record)
+                .filter(record -> !Drafts.isDraft(record))
+                .forEach(record -> kept.add(accepted(record)));
         begin(new Event.Recovered(states, kept, !remembers, false));
     }
 

@@ -211,6 +211,21 @@ final class OrderingTest extends History {
         assertThat(votes()).containsExactly("0:1");
     }
 
+    /** After a crash the message is made of its draft and its UI, so the draft has to be there for as long as it may get one. */
+    @Test
+    void c2ADraftThatWaitsForItsUiOutlivesCheckpoints() {
+        beginAs(1, 3);
+        self().hold(Event.Kept.class);
+        tell(prepare(0, 1, batch(1)));
+        assertThat(self().drafts()).isEqualTo(1);
+
+        long far = 10L * Cluster.WINDOW;
+        tell(stable(checkpoint(0, far, fromTheBeginning(3)), checkpoint(2, far, fromTheBeginning(3))));
+
+        assertThat(self().replica().status().stable().value()).isEqualTo(far);
+        assertThat(self().drafts()).isEqualTo(1);
+    }
+
     /** A faulty client helps its primary to fill the memory of the others with the largest batches. */
     @Test
     void p9WhatExceedsTheBytesOfAWindowWaits() {

@@ -117,9 +117,9 @@ final class ViewChangeTest extends History {
     @Test
     void h7NothingIsSaidInAViewBeforeItsBeginningIsDurable() {
         beginAs(1, 3);
-        self().hold(Event.Kept.class);
         demand(1, 0, 2);
         tell(viewChange(0, 1));
+        self().hold(Event.Kept.class);
         tell(accept(0, beginning(1, 0)));
         tell(cluster.keys.request(cluster.first, 1, batch(1).encoded()));
         assertThat(self().replica().status().view()).isEqualTo(new View(1));

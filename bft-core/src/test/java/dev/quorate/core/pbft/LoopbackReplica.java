@@ -1,10 +1,11 @@
 package dev.quorate.core.pbft;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
@@ -12,23 +13,25 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.minbft.MinBftReplica;
-import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.runtime.EffectQueue;
-import dev.quorate.core.runtime.ReplicaMemory;
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.runtime.TestPlatform;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
-import dev.quorate.core.smr.replica.BaseReplica;
 import dev.quorate.core.smr.state.StateImage;
-import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
-import java.util.List;
+import java.io.IOException;
+import java.util.Optional;
 
 /** One replica of a {@link LoopbackCluster} through its lives and epochs, with its store, its USIG and its service. */
 final class LoopbackReplica {
@@ -47,12 +50,13 @@ final class LoopbackReplica {
     boolean corrupts;
 
     private int starts;
+    private ReplicaLifecycle lifecycle;
 
     // --- of one epoch
-    private ReplicaMemory memory;
+
     private MessageValidator validator;
     private Sealer sealer;
-    private BaseReplica protocol;
+    private ReplicaProtocol protocol;
     private EffectQueue effects;
     /** Null if none runs: all others are those of status intervals. */
     private TimerId viewTimer;
@@ -75,42 +79,45 @@ final class LoopbackReplica {
      * @param bootstrap whether an empty one means that it never ran before
      */
     void start(boolean bootstrap) {
-        try {
-            memory = ReplicaMemory.open(store, given, new ReplicaId(number), bootstrap);
-            enter();
-            begin(memory.recover(validator, List.of()));
-        } catch (StoreException e) {
-            throw new AssertionError(e);
+        await(() -> lifecycle = new Steered().open(given, keys.replica(number), store, bootstrap), this::enter);
+    }
+
+    /** The test plays the service. */
+    private final class Steered extends TestPlatform {
+        private Steered() {
+            super(usig);
+        }
+
+        @Override
+        public ReplicaCore core(
+                ClusterConfig config, Identity identity, ReplicatedService unused, Optional<ReplicaUsig> usigs) {
+            ReplicaCore core = super.core(config, identity, unused, usigs);
+            boolean isMinBft = config.protocol() == Protocol.MINBFT;
+            return new ReplicaCore(
+                    core.id(),
+                    isMinBft ? core.validator() : new MessageValidator(config, new PbftRules(config)),
+                    isMinBft
+                            ? new MinBftReplica(config, core.id(), core.sealer(), predicts)
+                            : new PbftReplica(config, core.id(), core.sealer(), predicts, new PbftParts()),
+                    core.service(),
+                    core.sealer());
         }
     }
 
-    /** Becomes a member of the epoch that its memory is of. */
+    /** Begins the epoch that its lifecycle has entered. */
     private void enter() {
-        ClusterConfig config = memory.membership().config();
-        ReplicaId self = memory.membership().self();
-        sealer = keys.in(config).replicaSealer(number, usig);
+        ReplicaCore core = lifecycle.current().core();
+        sealer = core.sealer();
+        validator = core.validator();
+        protocol = core.protocol();
         viewTimer = null;
-        effects = new EffectQueue(memory, this::await, this::carryOut);
-        if (config.protocol() == Protocol.MINBFT) {
-            validator = new MessageValidator(
-                    config,
-                    new MinBftRules(config),
-                    (replica, message, ui) -> ui.epoch()
-                                    == config.usig()
-                                            .orElseThrow()
-                                            .identity(replica)
-                                            .epoch()
-                            && TestUsigs.VERIFIER.verify(replica, message, ui));
-            protocol = new MinBftReplica(config, self, sealer, predicts);
-        } else {
-            validator = new MessageValidator(config, new PbftRules(config));
-            protocol = new PbftReplica(config, self, sealer, predicts, new PbftParts());
-        }
+        effects = new EffectQueue(lifecycle, this::await, this::carryOut);
+        begin(lifecycle.takeFirstEvent());
     }
 
     /** The configuration that it is in. */
     ClusterConfig config() {
-        return memory.membership().config();
+        return lifecycle.membership().config();
     }
 
     private void begin(Event.Recovered first) {
@@ -151,7 +158,8 @@ final class LoopbackReplica {
             if (rejected.reason() != RejectionReason.WRONG_EPOCH) {
                 throw new AssertionError(number + " refuses " + message + " of " + from + ": " + rejected);
             }
-            memory.membership()
+            lifecycle
+                    .membership()
                     .handovers()
                     .answerTo(message.frame())
                     .ifPresent(news -> cluster.tell(number, from, news));
@@ -160,17 +168,17 @@ final class LoopbackReplica {
 
     // --- what it does
 
-    private void await(EffectQueue.Deed deed, Runnable then) {
+    private void await(EffectQueue.StoreAction action, Runnable then) {
         try {
-            deed.run();
-        } catch (StoreException e) {
+            action.run();
+        } catch (IOException e) {
             throw new AssertionError(e);
         }
         then.run();
     }
 
     private void keep(SequenceNumber at, StateImage image) {
-        await(() -> memory.keep(at, image), () -> {});
+        await(() -> lifecycle.keep(at, image), () -> {});
     }
 
     private void carryOut(Effect effect) {
@@ -192,12 +200,10 @@ final class LoopbackReplica {
         } else if (effect instanceof Effect.StopTimer) {
             viewTimer = null;
         } else if (effect instanceof Effect.RenewUsig renew) {
-            usig.renew(renew.epoch());
-            handle(new Event.UsigRenewed(usig.identity()));
+            await(() -> handle(lifecycle.renew(renew)), () -> {});
         } else if (effect instanceof Effect.EndEpoch end) {
             cluster.ended(number, end.handover());
-            enter();
-            begin(end.memory());
+            await(() -> lifecycle.nextEpoch(end), this::enter);
         } else if (effect instanceof Effect.Report report) {
             cluster.report(report.notice());
         } else if (effect instanceof Effect.Halt halt) {

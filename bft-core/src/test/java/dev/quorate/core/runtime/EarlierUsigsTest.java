@@ -1,32 +1,25 @@
 package dev.quorate.core.runtime;
 
+import static dev.quorate.core.runtime.RealUsigs.accepts;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limits;
-import dev.quorate.core.Protocol;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
-import dev.quorate.core.UsigConfig;
-import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.LogEntry;
-import dev.quorate.core.storage.OpenedStore;
-import dev.quorate.core.storage.StoreException;
-import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UsigIdentity;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Under an earlier release a replica rejoined with a new USIG of which the configuration says nothing. */
 class EarlierUsigsTest {
-    private static final ReplicaId SELF = new ReplicaId(0);
     private static final ReplicaId REJOINED = new ReplicaId(2);
+
     /** A cell of the release of commit 4e7a5d6, in which one had. */
     private static final Bytes CELL =
             Bytes.fromHex("0000003407656432353531390000000000000001002025d265d05ff954e261844525fef2ba"
@@ -38,64 +31,68 @@ class EarlierUsigsTest {
             Bytes.fromHex("25d265d05ff954e261844525fef2ba3e90fa251723a1366307630133de326a58"),
             Bytes.EMPTY);
 
-    private final ClusterConfig given = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults())
-            .config()
-            .withUsigs(new UsigConfig("ed25519", Map.of(), List.of(first(0), first(1), first(2))));
-
     @TempDir
     private Path directory;
 
-    private static UsigIdentity first(int replica) {
-        return new UsigIdentity("ed25519", 0, Bytes.wrap(new byte[] {(byte) replica}), Bytes.EMPTY);
-    }
-
-    @BeforeEach
-    void writeAsItDid() throws StoreException {
-        OpenedStore opened = FileStore.in(directory).open(new StoreOwner(given.clusterId(), SELF));
-        opened.store().append(List.of(new LogEntry.Cell("begun", Bytes.EMPTY), new LogEntry.Cell("usigs-of-2", CELL)));
-        opened.store().close();
-    }
-
-    private ReplicaMemory open() throws StoreException {
-        return ReplicaMemory.open(FileStore.in(directory), given, SELF);
-    }
-
-    private static UsigIdentity usig(ReplicaMemory memory, ReplicaId of) {
-        return memory.membership().config().usig().orElseThrow().identity(of);
+    private static UsigIdentity usig(ReplicaLifecycle replica, ReplicaId of) {
+        return replica.membership().config().usig().orElseThrow().identity(of);
     }
 
     @Test
-    void thatOneCountsAndTheOneBeforeCanBeRead() throws StoreException {
-        try (ReplicaMemory memory = open()) {
-            assertThat(usig(memory, REJOINED)).isEqualTo(NEW);
-            assertThat(usig(memory, new ReplicaId(1))).isEqualTo(first(1));
-            assertThat(memory.earlierUsigs(REJOINED)).containsExactly(first(2), NEW);
+    void thatOneCountsAndTheOneBeforeCanBeRead() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        cluster.append(new LogEntry.Cell("usigs-of-2", CELL));
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(usig(replica, REJOINED)).isEqualTo(NEW);
+            assertThat(usig(replica, new ReplicaId(1)).epoch()).isZero();
+            assertThat(accepts(replica, cluster.sentBy(2, cluster.config))).isTrue();
         }
     }
 
     @Test
-    void soItIsForOneThatHasForgottenEverythingElse() throws StoreException {
-        try (ReplicaMemory memory = open()) {
-            memory.forget();
-            memory.begin(false);
-        }
-        try (ReplicaMemory memory = open()) {
-            assertThat(usig(memory, REJOINED)).isEqualTo(NEW);
+    void soItIsForOneThatHasForgottenEverythingElse() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "volatile");
+        cluster.append(new LogEntry.Cell("usigs-of-2", CELL));
+
+        for (boolean isAmnesic : new boolean[] {false, true, true}) {
+            try (ReplicaLifecycle replica = cluster.open()) {
+                assertThat(replica.takeFirstEvent().amnesic()).isEqualTo(isAmnesic);
+                assertThat(usig(replica, REJOINED)).isEqualTo(NEW);
+            }
         }
     }
 
-    /** It may have begun one and never said anything with it: then nobody else knows it. */
+    /** Otherwise a replica would have two counters there. */
     @Test
-    void itsOwnCountsIfItHasSpokenWithIt() throws StoreException {
-        UsigIdentity own = new UsigIdentity("ed25519", 1, Bytes.wrap(new byte[9]), Bytes.EMPTY);
-        try (ReplicaMemory memory = open()) {
-            assertThat(memory.hasRejoinedWith(own)).isFalse();
-            assertThat(usig(memory, SELF)).isEqualTo(first(0));
-            memory.note(new KnownCounter(1, 7));
+    void inALaterEpochOnlyTheUsigOfItsConfigurationCounts() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        Bytes older = cluster.renew(2, 1).encode();
+        cluster.append(new LogEntry.Cell(
+                "usigs-of-2",
+                Bytes.wrap(ByteBuffer.allocate(4 + older.length())
+                        .putInt(older.length())
+                        .put(older.toArray())
+                        .array())));
+        cluster.rejoined(2, new UsigIdentity("ed25519", 2, NEW.key(), Bytes.EMPTY), false);
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(accepts(replica, cluster.sentBy(2, cluster.config))).isFalse();
         }
-        try (ReplicaMemory memory = open()) {
-            assertThat(memory.hasRejoinedWith(own)).isTrue();
-            assertThat(usig(memory, SELF)).isEqualTo(own);
+    }
+
+    /** It may have begun one and never used it: then nobody else knows it. */
+    @Test
+    void itsOwnCountsIfItHasUsedIt() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        cluster.append(new LogEntry.Cell("begun", Bytes.EMPTY));
+        UsigIdentity own = cluster.renew(0, 1);
+        assertThatThrownBy(cluster::open).isInstanceOf(ConfigException.class).hasMessageContaining("generation 1");
+
+        cluster.append(new LogEntry.Logged(SequenceNumber.ZERO, cluster.sentBy(0, cluster.config)));
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(usig(replica, RealUsigs.SELF)).isEqualTo(own);
         }
     }
 }

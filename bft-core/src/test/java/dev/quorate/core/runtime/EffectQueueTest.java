@@ -12,6 +12,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -28,12 +29,12 @@ final class EffectQueueTest implements EffectQueue.Store {
 
     private final EffectQueue queue = new EffectQueue(this, this::await, happened::add);
 
-    private void await(EffectQueue.Deed deed, Runnable then) {
+    private void await(EffectQueue.StoreAction action, Runnable then) {
         assertThat(afterwards).as("one thing at a time").isNull();
         try {
-            deed.run();
+            action.run();
             afterwards = then;
-        } catch (StoreException e) {
+        } catch (IOException e) {
             happened.add("failed");
         }
     }
@@ -120,8 +121,7 @@ final class EffectQueueTest implements EffectQueue.Store {
                         .seal(new Handover(new ReplicaId(0), StableCertificate.INITIAL, Bytes.EMPTY)),
                 new Event.Recovered(new TreeMap<>(), List.of(), false, true));
         apply(end, effect(1), end);
-        storeIsDone();
-        assertThat(happened).containsExactly("end epoch", end);
+        assertThat(happened).containsExactly(end);
     }
 
     @Test
@@ -159,12 +159,7 @@ final class EffectQueueTest implements EffectQueue.Store {
     }
 
     @Override
-    public void carryOut(Effect.Discard discard) {
+    public void discard(Effect.Discard discard) {
         happened.add("discard");
-    }
-
-    @Override
-    public void endEpoch(Effect.EndEpoch end) {
-        happened.add("end epoch");
     }
 }

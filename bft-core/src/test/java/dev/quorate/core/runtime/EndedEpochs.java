@@ -12,13 +12,17 @@ import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.List;
+import java.util.TreeMap;
 
 /** A cluster whose epochs end one after the other. */
 final class EndedEpochs {
@@ -48,7 +52,12 @@ final class EndedEpochs {
         return endWith(Bytes.wrap(next.toYaml().getBytes(UTF_8)));
     }
 
-    private Verified<Handover> endWith(Bytes configuration) {
+    /** @param amnesic whether the replica still cannot take part */
+    static Effect.EndEpoch end(Verified<Handover> how, List<Verified<? extends Message>> past, boolean amnesic) {
+        return new Effect.EndEpoch(how, new Event.Recovered(new TreeMap<>(), past, amnesic, !amnesic));
+    }
+
+    Verified<Handover> endWith(Bytes configuration) {
         SequenceNumber at = now.config().epoch().begin().plus(LENGTH);
         Checkpoint last = new Checkpoint(new ReplicaId(0), at, Digest.sha256(configuration))
                 .endingWith(Digest.sha256(configuration));

@@ -2,11 +2,9 @@ package dev.quorate.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
@@ -14,21 +12,14 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinViewChange;
-import dev.quorate.core.minbft.MinBftRules;
-import dev.quorate.core.smr.Effect;
-import dev.quorate.core.smr.Event;
 import dev.quorate.core.storage.FileStore;
-import dev.quorate.core.storage.StoreException;
-import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Pasts;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.crypto.Bytes;
-import dev.quorate.usig.KnownCounter;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +29,7 @@ class PastRecordsTest {
 
     private final TestCluster first = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
     private final EndedEpochs epochs = new EndedEpochs(first);
+    private final TestUsigs.Counter usig = TestUsigs.of(1);
     private final Sealer own = first.replicaSealer(1);
     private final List<Verified<MinViewChange>> said = List.of(leave(own, 1, 1), leave(own, 1, 2), leave(own, 1, 3));
 
@@ -48,19 +40,17 @@ class PastRecordsTest {
         return sealer.seal(new MinViewChange(new ReplicaId(replica), new View(view)));
     }
 
-    private ReplicaMemory start() throws StoreException {
-        return ReplicaMemory.open(FileStore.in(directory), first.config(), SELF, true);
+    private ReplicaLifecycle start() throws IOException {
+        return new TestPlatform(usig).open(first.config(), first.replica(1), FileStore.in(directory), true);
     }
 
-    private static void persist(ReplicaMemory memory, List<Verified<MinViewChange>> records) throws StoreException {
-        memory.persist(records.stream()
-                .map(record -> new Effect.Persist(new SequenceNumber(500), record.frame()))
-                .toList());
+    private static void persist(ReplicaLifecycle replica, List<Verified<MinViewChange>> records) throws IOException {
+        RealUsigs.persist(replica, 500, records.stream().map(Verified::frame).toList());
     }
 
-    private static void end(ReplicaMemory memory, Verified<Handover> how, List<Verified<? extends Message>> past)
-            throws StoreException {
-        memory.endEpoch(new Effect.EndEpoch(how, new Event.Recovered(new TreeMap<>(), past, false, true)));
+    private static void end(ReplicaLifecycle replica, Verified<Handover> how, List<Verified<? extends Message>> past)
+            throws IOException {
+        replica.nextEpoch(EndedEpochs.end(how, past, false));
     }
 
     private List<Verified<? extends Message>> pasts() {
@@ -70,88 +60,61 @@ class PastRecordsTest {
         return all;
     }
 
-    /** With the validator of the epoch in which the replica is. */
-    private static List<Verified<? extends Message>> recover(ReplicaMemory memory, List<Bytes> ownTail)
-            throws StoreException {
-        return memory.recover(validator(memory), ownTail).records();
-    }
-
-    private static MessageValidator validator(ReplicaMemory memory) {
-        ClusterConfig config = memory.membership().config();
-        return new MessageValidator(config, new MinBftRules(config), TestUsigs.VERIFIER);
-    }
-
-    /** The others have ended the epoch without it. Its counter would otherwise certify 1 to 3 again. */
+    /** The others have ended the epoch without it. */
     @Test
-    void aReplicaThatStartsWithANewerFileKnowsItsCounter() throws StoreException {
+    void aReplicaThatStartsWithANewerFileKnowsWhatItHasCertified() throws IOException {
         Sealer other = first.replicaSealer(2);
-        try (ReplicaMemory memory = start()) {
-            persist(memory, said);
-            persist(memory, List.of(leave(other, 2, 1), leave(other, 2, 2), leave(other, 2, 3), leave(other, 2, 4)));
+        try (ReplicaLifecycle replica = start()) {
+            persist(replica, said);
+            persist(replica, List.of(leave(other, 2, 1), leave(other, 2, 2), leave(other, 2, 3), leave(other, 2, 4)));
         }
         epochs.change(3);
-        try (ReplicaMemory memory =
-                ReplicaMemory.open(FileStore.in(directory), epochs.now().config(), SELF, false)) {
-            assertThat(memory.knownCounter(validator(memory))).contains(new KnownCounter(0, 3));
+
+        try (ReplicaLifecycle replica =
+                new TestPlatform(usig).open(epochs.now().config(), first.replica(1), FileStore.in(directory), false)) {
+            assertThat(replica.takeFirstEvent().records()).isEqualTo(pasts());
         }
     }
 
     @Test
-    void whatWasTakenAlongIsThereAfterARestart() throws StoreException {
+    void whatWasTakenAlongIsThereAfterARestart() throws IOException {
         Verified<Handover> renewal = epochs.renew();
-        try (ReplicaMemory memory = start()) {
-            end(memory, renewal, pasts());
+        try (ReplicaLifecycle replica = start()) {
+            end(replica, renewal, pasts());
         }
-        try (ReplicaMemory memory = start()) {
-            assertThat(memory.knownCounter(validator(memory))).contains(new KnownCounter(0, 3));
-            assertThat(recover(memory, List.of())).isEqualTo(pasts());
+        try (ReplicaLifecycle replica = start()) {
+            assertThat(replica.takeFirstEvent().records()).isEqualTo(pasts());
         }
     }
 
     /** The records of a group are durable one after the other. */
     @Test
-    void soItIsIfTheReplicaStoppedBeforeItWasWrittenAnew() throws StoreException {
+    void soItIsIfTheReplicaStoppedBeforeItWasWrittenAnew() throws IOException {
         Verified<Handover> renewal = epochs.renew();
-        try (ReplicaMemory memory = start()) {
-            persist(memory, said);
-            persist(memory, List.of(leave(first.replicaSealer(2), 2, 1)));
-            end(memory, renewal, List.of());
+        try (ReplicaLifecycle replica = start()) {
+            persist(replica, said);
+            persist(replica, List.of(leave(first.replicaSealer(2), 2, 1)));
+            end(replica, renewal, List.of());
         }
-        try (ReplicaMemory memory = start()) {
-            assertThat(memory.knownCounter(validator(memory))).contains(new KnownCounter(0, 3));
-            assertThat(recover(memory, List.of()))
+        try (ReplicaLifecycle replica = start()) {
+            assertThat(replica.takeFirstEvent().records())
                     .as("its own only: the others have theirs")
                     .isEqualTo(pasts());
         }
     }
 
-    @Test
-    void whatOnlyTheCounterKnowsIsOfThePastToo() throws StoreException {
-        Verified<Handover> renewal = epochs.renew();
-        try (ReplicaMemory memory = start()) {
-            persist(memory, said.subList(0, 2));
-            end(memory, renewal, List.of());
-        }
-        List<Bytes> tail = said.stream().map(Verified::frame).toList();
-        for (int restart = 0; restart < 2; restart++) {
-            try (ReplicaMemory memory = start()) {
-                assertThat(recover(memory, tail)).isEqualTo(pasts());
-            }
-        }
-    }
-
     /** Each epoch quotes what was said, not what the epoch before made of it. */
     @Test
-    void itStaysTheSameThroughSeveralEpochs() throws StoreException {
+    void itStaysTheSameThroughSeveralEpochs() throws IOException {
         Verified<Handover> renewal = epochs.renew();
         List<Verified<? extends Message>> once = pasts();
         Verified<Handover> another = epochs.renew();
-        try (ReplicaMemory memory = start()) {
-            end(memory, renewal, once);
-            end(memory, another, List.of());
+        try (ReplicaLifecycle replica = start()) {
+            end(replica, renewal, once);
+            end(replica, another, List.of());
         }
-        try (ReplicaMemory memory = start()) {
-            List<Verified<? extends Message>> records = recover(memory, List.of());
+        try (ReplicaLifecycle replica = start()) {
+            List<Verified<? extends Message>> records = replica.takeFirstEvent().records();
             assertThat(records).isEqualTo(pasts());
             assertThat(records.stream().map(Verified::message))
                     .allSatisfy(past -> assertThat(past).isInstanceOf(MinPast.class));

@@ -2,7 +2,6 @@ package dev.quorate.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
@@ -12,13 +11,13 @@ import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.MinPrepare;
-import dev.quorate.core.minbft.MinBftRules;
-import dev.quorate.core.smr.Effect;
 import dev.quorate.core.storage.FileStore;
-import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.storage.LogEntry;
+import dev.quorate.core.storage.ReplicaStore;
+import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.wire.Batches;
-import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.crypto.Bytes;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -36,32 +35,33 @@ class UnsignedViewTest {
     private Path directory;
 
     /** The replica has voted in a view of which its store has no beginning. */
-    private void voteInTheEarlierRelease() throws StoreException {
+    private void voteInTheEarlierRelease() throws IOException {
         Batch batch = Batches.nullBatch();
         SequenceNumber at = epochs.now().config().epoch().begin().next();
         Bytes vote = epochs.now()
                 .replicaSealer(1)
                 .seal(new MinPrepare(SELF, VIEW, at, batch.digest(), 0, Optional.of(batch)))
                 .frame();
-        try (ReplicaMemory memory = start()) {
-            memory.persist(List.of(new Effect.Persist(new SequenceNumber(500), vote)));
+        try (ReplicaStore store = FileStore.in(directory)
+                .open(new StoreOwner(epochs.now().config().clusterId(), SELF))
+                .store()) {
+            store.append(List.of(new LogEntry.Logged(new SequenceNumber(500), vote)));
         }
     }
 
-    private ReplicaMemory start() throws StoreException {
-        return ReplicaMemory.open(FileStore.in(directory), epochs.now().config(), SELF, true);
+    private ReplicaLifecycle start() throws IOException {
+        return new TestPlatform(TestUsigs.of(1))
+                .open(epochs.now().config(), epochs.now().replica(1), FileStore.in(directory), true);
     }
 
-    private View lastUnsigned() throws StoreException {
-        try (ReplicaMemory memory = start()) {
-            ClusterConfig config = memory.membership().config();
-            return memory.recover(new MessageValidator(config, new MinBftRules(config), TestUsigs.VERIFIER), List.of())
-                    .lastUnsigned();
+    private View lastUnsigned() throws IOException {
+        try (ReplicaLifecycle replica = start()) {
+            return replica.takeFirstEvent().lastUnsigned();
         }
     }
 
     @Test
-    void itIsKnownAfterEachRestart() throws StoreException {
+    void itIsKnownAfterEachRestart() throws IOException {
         voteInTheEarlierRelease();
 
         assertThat(lastUnsigned()).isEqualTo(VIEW);
@@ -70,7 +70,7 @@ class UnsignedViewTest {
 
     /** It was away when the epoch ended, and is started with the newer configuration. */
     @Test
-    void inAnEpochThatBeganWithoutTheReplicaThereIsNone() throws StoreException {
+    void inAnEpochThatBeganWithoutTheReplicaThereIsNone() throws IOException {
         voteInTheEarlierRelease();
         assertThat(lastUnsigned()).isEqualTo(VIEW);
         epochs.change(3);

@@ -29,7 +29,8 @@ import java.util.TreeSet;
 /**
  * Nothing that binds a correct replica leaves it before everything is on its disk that it needs to keep its word: the
  * proposal and its batch before a PREPARE, all PREPAREs before a COMMIT, a message that only it can repeat before that
- * leaves, a state before the CHECKPOINT of it, and the NEW-VIEW before the first vote in a view.
+ * leaves, a state before the CHECKPOINT of it, and the NEW-VIEW before the first vote in a view. And a
+ * counter that survives crashes moves only for a message whose draft is on the disk.
  */
 public final class DurableFirstChecker implements Checker {
     private record Proposal(long epoch, View view, SequenceNumber at, Digest digest) {
@@ -54,6 +55,7 @@ public final class DurableFirstChecker implements Checker {
         private final Set<SequenceNumber> states = new HashSet<>();
         private final Set<SequenceNumber> checkpoints = new HashSet<>();
         private final Set<Long> counters = new HashSet<>();
+        private final Set<Digest> drafts = new HashSet<>();
         /** The highest counter that it has used, and the highest that it has forgotten: others may give it these back. */
         private long lastSaid;
 
@@ -100,6 +102,13 @@ public final class DurableFirstChecker implements Checker {
             }
             Peer self = members.getOrDefault(kept.replica(), new Peer.OfReplica(kept.replica()));
             kept.records().forEach(record -> put(shelf(kept.replica()), record, self));
+        } else if (observation instanceof Observation.DraftKept kept) {
+            shelf(kept.replica()).drafts.add(kept.message());
+        } else if (observation instanceof Observation.Counted counted) {
+            if (!shelf(counted.replica()).drafts.contains(counted.message())) {
+                return violation(
+                        counted.atNanos(), counted.replica(), "moved its counter before it had kept the draft");
+            }
         } else if (observation instanceof Observation.StateKept kept) {
             shelf(kept.replica()).states.add(kept.sequenceNumber());
         } else if (observation instanceof Observation.Said said && !amnesic.contains(said.replica())) {

@@ -90,6 +90,12 @@ public sealed interface Observation {
         }
     }
 
+    /** A correct replica goes on as if the draft of the message with this digest were durable. */
+    record DraftKept(long atNanos, ReplicaId replica, Digest message) implements Observation {}
+
+    /** A counter that survives crashes moves for a correct replica's message with this digest. */
+    record Counted(long atNanos, ReplicaId replica, Digest message) implements Observation {}
+
     /** A correct replica goes on as if its state as of {@code sequenceNumber} were durable. */
     record StateKept(long atNanos, ReplicaId replica, SequenceNumber sequenceNumber) implements Observation {}
 

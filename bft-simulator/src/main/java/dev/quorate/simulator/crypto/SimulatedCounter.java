@@ -1,42 +1,43 @@
 package dev.quorate.simulator.crypto;
 
-import dev.quorate.core.wire.UiDrafts;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.IssuedUi;
+import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigStateException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * A trusted counter, with a note of what it certified last. A durable one outlives its replica, and so do its notes; one
- * that is the tail of the log is set to what the log says when the replica starts again; a volatile one begins a new epoch
- * then, and certifies nothing before it is renewed.
+ * A trusted counter as a device, which outlives the processes of its replica. A durable one keeps its counter, and gives
+ * unconfirmed identifiers again. One that is the tail of the log goes back to what the log knows when it is opened. A volatile one
+ * begins a new generation then.
  */
-final class SimulatedCounter implements Usig, UiDrafts {
-    private static final int KEPT = 256;
-
+final class SimulatedCounter implements Usig {
     /** Makes what proves that a counter was given to a message. */
     interface Certifier {
-        Bytes certificate(int replica, Digest message, long epoch, long counter);
+        Bytes certificate(int replica, Digest message, long generation, long counter);
     }
-
-    private record Issued(Bytes draft, IssuedUi ui) {}
 
     private final int replica;
     private final Certifier certifier;
     private final UsigDurability durability;
-    private final Deque<Issued> newest = new ArrayDeque<>();
-    private Bytes draft = Bytes.EMPTY;
-    private long epoch;
+    private final Deque<IssuedUi> unconfirmed = new ArrayDeque<>();
+
+    private int maxUnconfirmed = Integer.MAX_VALUE;
+    private Consumer<Digest> beforeCounting = message -> {};
+
+    private long generation;
     private long last;
-    private boolean opened;
-    private boolean lost;
+    private boolean wasOpened;
+    private boolean wasAhead;
 
     SimulatedCounter(int replica, Certifier certifier, UsigDurability durability, long last) {
         this.replica = replica;
@@ -45,13 +46,70 @@ final class SimulatedCounter implements Usig, UiDrafts {
         this.last = last;
     }
 
-    @Override
-    public UsigIdentity identity() {
-        return identity(replica, epoch);
+    static UsigIdentity identity(int machine, long generation) {
+        return new UsigIdentity(
+                SimulatedUsigs.PROVIDER, generation, Bytes.wrap(new byte[] {(byte) machine}), Bytes.EMPTY);
     }
 
-    static UsigIdentity identity(int machine, long epoch) {
-        return new UsigIdentity(SimulatedUsigs.PROVIDER, epoch, Bytes.wrap(new byte[] {(byte) machine}), Bytes.EMPTY);
+    /** Whether it can be named to the others: it has certified nothing, and opening it does not lose it. */
+    boolean isUnused() {
+        return last == 0 && !(wasOpened && durability == UsigDurability.VOLATILE);
+    }
+
+    /**
+     * A replica's process opens it.
+     *
+     * @param known what the replica's log knows
+     * @param limit how many identifiers may be unconfirmed
+     * @param watcher is told each message before a durable counter moves for it
+     */
+    void open(Optional<KnownCounter> known, int limit, Consumer<Digest> watcher) throws UsigStateException {
+        Optional<Long> inLog =
+                known.filter(counter -> counter.epoch() == generation).map(KnownCounter::counter);
+        switch (durability) {
+            case DURABLE -> beforeCounting = watcher;
+            case LOG -> {
+                if (inLog.isEmpty() && last > 0) {
+                    throw new UsigStateException(
+                            UsigStateException.Reason.LOG_LOST, "the log knows nothing of generation " + generation);
+                }
+                last = inLog.orElse(0L);
+                unconfirmed.clear();
+            }
+            case VOLATILE -> {
+                if (wasOpened) {
+                    renew(0);
+                }
+            }
+        }
+        wasAhead = last > inLog.orElse(0L);
+        maxUnconfirmed = limit;
+        wasOpened = true;
+    }
+
+    /** Whether it had certified more than the log knew when it was opened last. */
+    boolean wasAhead() {
+        return wasAhead;
+    }
+
+    /** What is left in service when this one begins a new generation: it goes on from where this one is. */
+    SimulatedCounter former() {
+        SimulatedCounter former = new SimulatedCounter(replica, certifier, durability, last);
+        former.generation = generation;
+        return former;
+    }
+
+    /** Begins a new generation, {@code least} or a higher one, with a counter of 0. */
+    void renew(long least) {
+        generation = Math.max(least, generation + 1);
+        last = 0;
+        wasOpened = false;
+        unconfirmed.clear();
+    }
+
+    @Override
+    public UsigIdentity identity() {
+        return identity(replica, generation);
     }
 
     @Override
@@ -64,92 +122,44 @@ final class SimulatedCounter implements Usig, UiDrafts {
         return last;
     }
 
-    /** Whether it can be named to the others: it has certified nothing, and is not lost either. */
-    boolean isUnused() {
-        return last == 0 && !lost;
-    }
-
-    /** A process opens it. */
-    void open() {
-        if (opened && durability == UsigDurability.VOLATILE) {
-            epoch++;
-            last = 0;
-            lost = true;
-        }
-        opened = true;
-    }
-
-    /** Nothing above {@code tail}, a place, ever existed: it was not on disk, so it never left. */
-    void goBackTo(long tail) {
-        last = UniqueIdentifier.epochOf(tail) == epoch ? tail - UniqueIdentifier.firstPlace(epoch) + 1 : 0;
-    }
-
-    /** What is left in service when this one begins a new epoch: it goes on from where this one is. */
-    SimulatedCounter former() {
-        SimulatedCounter former = new SimulatedCounter(replica, certifier, durability, last);
-        former.epoch = epoch;
-        return former;
-    }
-
-    /** Begins a new epoch, {@code least} or a higher one, with a counter of 0. */
-    void renew(long least) {
-        epoch = Math.max(least, epoch + 1);
-        last = 0;
-        lost = false;
-        newest.clear();
-    }
-
-    @Override
-    public void note(Bytes message) {
-        draft = message;
-    }
-
     @Override
     public UniqueIdentifier createUi(Digest message) {
-        if (lost) {
-            throw new IllegalStateException("a replica that rejoins has nothing to say with a USIG yet");
+        if (unconfirmed.size() >= maxUnconfirmed) {
+            throw new IllegalStateException(maxUnconfirmed + " identifiers are unconfirmed, which is the limit");
         }
+        beforeCounting.accept(message);
         last++;
-        UniqueIdentifier ui = new UniqueIdentifier(epoch, last, certifier.certificate(replica, message, epoch, last));
-        if (durability == UsigDurability.DURABLE) {
-            newest.add(new Issued(draft, new IssuedUi(message, ui)));
-            if (newest.size() > KEPT) {
-                newest.remove();
-            }
-        }
+        UniqueIdentifier ui =
+                new UniqueIdentifier(generation, last, certifier.certificate(replica, message, generation, last));
+        unconfirmed.add(new IssuedUi(message, ui));
         return ui;
-    }
-
-    /** The frames of what was certified above {@code place}, as far as they are noted; by their places. */
-    List<Bytes> framesAfter(long place) {
-        return newest.stream()
-                .filter(issued -> issued.ui().ui().place() > place)
-                .map(issued -> UiDrafts.complete(issued.draft(), issued.ui()))
-                .flatMap(Optional::stream)
-                .toList();
     }
 
     @Override
     public List<IssuedUi> certificatesAfter(long counter) {
-        return newest.stream()
-                .map(Issued::ui)
-                .filter(issued -> issued.ui().place() > counter)
+        if (counter < lastConfirmed() || counter > last) {
+            throw new IllegalArgumentException(counter + " is not between " + lastConfirmed() + " and " + last);
+        }
+        return unconfirmed.stream()
+                .filter(issued -> issued.ui().counter() > counter)
                 .toList();
     }
 
     @Override
     public void confirm(long counter) {
-        // Forgets by itself what is old.
+        while (!unconfirmed.isEmpty() && unconfirmed.element().ui().counter() <= counter) {
+            unconfirmed.remove();
+        }
     }
 
     @Override
     public long lastConfirmed() {
-        return last - newest.size();
+        return last - unconfirmed.size();
     }
 
     @Override
     public int maxUnconfirmed() {
-        return Integer.MAX_VALUE;
+        return maxUnconfirmed;
     }
 
     @Override

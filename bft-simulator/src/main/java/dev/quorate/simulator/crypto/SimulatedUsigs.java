@@ -3,15 +3,18 @@ package dev.quorate.simulator.crypto;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.runtime.ReplicaUsig;
-import dev.quorate.core.wire.UiDrafts;
-import dev.quorate.core.wire.UiVerifier;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
+import dev.quorate.usig.UsigStateException;
+import dev.quorate.usig.UsigVerifier;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The trusted counters of a simulated cluster: one for each replica. Some survive whatever happens to their replica, some are
@@ -33,42 +37,101 @@ public final class SimulatedUsigs {
     private static final byte[] SECRET = "known to the counters alone".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] WRONG_SECRET = "what a forger makes up".getBytes(StandardCharsets.US_ASCII);
 
+    /** A device may allow as few as one. */
+    private static final List<Integer> MAX_UNCONFIRMED = List.of(1, 4, 1024, 1024);
+
     private final List<SimulatedCounter> usigs = new ArrayList<>();
     /** Of each replica those that it had before, in the order of their epochs. */
     private final List<List<Usig>> former = new ArrayList<>();
 
+    private final List<Integer> maxUnconfirmed = new ArrayList<>();
     private final Set<ReplicaId> inUse = new HashSet<>();
 
-    /** The counters of {@code n} replicas, durable or the tail of the log as drawn. */
+    /** The counters of {@code n} replicas, each of a kind that is drawn. */
     public SimulatedUsigs(int n, Randomness random) {
         for (int i = 0; i < n; i++) {
             former.add(new ArrayList<>());
             usigs.add(counter(i, SECRET, random.chance(0.5) ? UsigDurability.LOG : UsigDurability.DURABLE, 0));
         }
+        for (int i = 0; i < n; i++) {
+            maxUnconfirmed.add(random.pick(MAX_UNCONFIRMED));
+        }
     }
 
     /**
-     * What the replica on a machine has in an epoch: its own counter, and it knows those of the configuration. Copies of a
-     * replica share its counter.
+     * The provider through which the lifecycle on a machine finds its counter. Copies of a replica share that.
+     *
+     * @param watcher is told each message before a durable counter moves for it
      */
-    public ReplicaUsig of(ReplicaId machine, ClusterConfig config) {
-        SimulatedCounter own = usigs.get(machine.value());
-        boolean isDurable = own.durability() == UsigDurability.DURABLE;
-        return new ReplicaUsig(own, verifier(config), isDurable ? own : UiDrafts.NONE);
+    public UsigProvider providerAt(ReplicaId machine, Consumer<Digest> watcher) {
+        return new Provider(machine, watcher);
     }
 
-    private static UiVerifier verifier(ClusterConfig config) {
-        return (replica, message, ui) -> {
-            UsigIdentity identity = config.usig().orElseThrow().identity(replica);
-            return ui.epoch() == identity.epoch()
-                    && ui.certificate()
-                            .equals(certificate(SECRET, identity.key().at(0), message, ui.epoch(), ui.counter()));
-        };
+    private final class Provider implements UsigProvider {
+        private final ReplicaId machine;
+        private final Consumer<Digest> watcher;
+
+        private Provider(ReplicaId machine, Consumer<Digest> watcher) {
+            this.machine = machine;
+            this.watcher = watcher;
+        }
+
+        @Override
+        public String name() {
+            return PROVIDER;
+        }
+
+        @Override
+        public UsigIdentity init(UsigContext context, long generation) throws UsigStateException {
+            throw new UsigStateException(
+                    UsigStateException.Reason.ALREADY_INITIALISED, "each machine of a run has its counter");
+        }
+
+        @Override
+        public UsigIdentity renew(UsigContext context, long generation) {
+            if (generation <= of(machine).identity().epoch()) {
+                throw new IllegalArgumentException("generation " + generation + " has begun already");
+            }
+            return SimulatedUsigs.this.renew(machine, generation);
+        }
+
+        @Override
+        public Usig open(UsigContext context, Optional<KnownCounter> known) throws UsigStateException {
+            SimulatedCounter own = usigs.get(machine.value());
+            own.open(known, maxUnconfirmed.get(machine.value()), watcher);
+            return own;
+        }
+
+        @Override
+        public UsigVerifier verifier(UsigContext context, UsigIdentity identity) {
+            if (identity.key().length() != 1) {
+                throw new IllegalArgumentException("the key of a simulated counter is one byte");
+            }
+            return (message, ui) -> verifies(identity, message, ui);
+        }
+    }
+
+    private static boolean verifies(UsigIdentity identity, Digest message, UniqueIdentifier ui) {
+        return ui.epoch() == identity.epoch()
+                && ui.certificate()
+                        .equals(certificate(SECRET, identity.key().at(0), message, ui.epoch(), ui.counter()));
+    }
+
+    /** The counters of a configuration, for a replica that a test plays without a lifecycle. */
+    public ReplicaUsig of(ReplicaId machine, ClusterConfig config) {
+        return new ReplicaUsig(
+                of(machine),
+                (replica, message, ui) -> verifies(config.usig().orElseThrow().identity(replica), message, ui));
     }
 
     /** The counter of the replica on a machine. */
     public Usig of(ReplicaId machine) {
         return usigs.get(machine.value());
+    }
+
+    /** Whether a machine's counter had certified more than its log knew when it was opened last. */
+    public boolean wasAhead(ReplicaId machine) {
+        return usigs.get(machine.value()).wasAhead();
     }
 
     /** Notes whether the epoch that a replica has entered needs its counter. */
@@ -104,33 +167,10 @@ public final class SimulatedUsigs {
         usigs.set(replica.value(), counter(replica.value(), SECRET, durability, 0));
     }
 
-    /** A process of that replica opens its counter: a volatile one that was open before begins a new epoch by that. */
-    public UsigIdentity open(ReplicaId replica) {
-        SimulatedCounter own = usigs.get(replica.value());
-        own.open();
-        return own.identity();
-    }
-
-    /**
-     * A replica starts again, and remembers what it said.
-     *
-     * @param tail the place of the last message in its log
-     * @return frames of what it said after that: it was certified, and perhaps nobody has it
-     */
-    public List<Bytes> restarted(ReplicaId replica, long tail) {
-        SimulatedCounter own = usigs.get(replica.value());
-        if (own.durability() == UsigDurability.LOG) {
-            own.goBackTo(tail);
-        }
-        return own.framesAfter(tail);
-    }
-
-    /** What that replica's counter has certified last, if it is the tail of the log. */
-    public Optional<KnownCounter> lastInLog(ReplicaId replica) {
-        SimulatedCounter own = usigs.get(replica.value());
-        return own.durability() == UsigDurability.LOG
-                ? Optional.of(new KnownCounter(own.identity().epoch(), own.lastCounter()))
-                : Optional.empty();
+    /** Before the run begins: a faulty replica uses its counter beside its protocol, so the counter must not depend on its log. */
+    public void share(ReplicaId replica) {
+        set(replica, UsigDurability.DURABLE);
+        maxUnconfirmed.set(replica.value(), Integer.MAX_VALUE);
     }
 
     /** A replica that has forgotten what it said begins a new epoch, {@code least} or a higher one. */

@@ -7,6 +7,7 @@ import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.storage.StoreProvider;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,11 @@ public interface CoreFactory {
      */
     default ReplicaCore replica(ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
         return ReplicaCore.create(config, identity, service, Optional.of(usig));
+    }
+
+    /** The keys that the cluster has given, or may give, to the replica that began with {@code first}. */
+    default List<Identity> laterKeys(Identity first) {
+        return List.of();
     }
 
     /** What a replica keeps its records in: {@code files}, on its disk. */

@@ -1,9 +1,9 @@
 package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.runtime.ReplicaCore;
-import dev.quorate.core.runtime.ReplicaMemory;
+import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
@@ -23,6 +23,8 @@ import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.usig.UsigDurability;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A replica of a run, which can be started, crashed, paused and started again. Not thread-safe. */
@@ -62,9 +65,11 @@ public final class SimReplica implements SimNetwork.Node {
     private long wallClockOffsetMillis;
     private final Deque<Runnable> backlog = new ArrayDeque<>();
 
-    private ReplicaLife life;
+    /** Null while it is down. */
+    private ProcessRun process;
+
     private boolean started;
-    /** Whether it had a life before: then an empty disk is one that was lost. */
+    /** Whether it ran before: then an empty disk is one that was lost. */
     private boolean lived;
     /** Whether its disk was lost, or damaged beyond what a crash does; or the counter of its USIG was lost. */
     private boolean mayForget;
@@ -81,7 +86,7 @@ public final class SimReplica implements SimNetwork.Node {
      * A replica that is not started yet.
      *
      * @param copy tells two replicas with one identity apart
-     * @param outboxes where the messages of each of its lives go, by the configuration that it is in
+     * @param outboxes where the messages go, by the configuration that it is in
      * @param watched whether the checkers see what it does: a correct replica
      */
     public SimReplica(World world, ReplicaId id, int copy, Function<ClusterConfig, Outbox> outboxes, boolean watched) {
@@ -120,7 +125,7 @@ public final class SimReplica implements SimNetwork.Node {
     }
 
     public boolean isUp() {
-        return life != null;
+        return process != null;
     }
 
     public boolean isPaused() {
@@ -129,7 +134,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Where it stands; empty while it is down. */
     public Optional<ProtocolStatus> status() {
-        return life == null ? Optional.empty() : Optional.of(life.status());
+        return epoch().map(EpochRun::status);
     }
 
     /** What its machine's clock shows, in milliseconds since 1970. */
@@ -168,80 +173,74 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** The configuration that it is in; empty while it is down. */
     public Optional<ClusterConfig> config() {
-        return Optional.ofNullable(life).map(ReplicaLife::config);
+        return epoch().map(EpochRun::config);
     }
 
-    /** Its epoch has ended, and that is in its store: goes on in the next one, if it is part of that. */
-    void endEpoch(ReplicaMemory memory, Event.Recovered first) {
-        world.note("epoch ends", id, "ends its epoch");
-        endLife();
-        if (memory.membership().removed()) {
-            world.note("replica was removed", id, "is no member of the cluster any more");
-            disk.kill();
-            return;
-        }
-        try {
-            begin(memory, Optional.of(first));
-        } catch (StoreException e) {
-            throw new IllegalStateException("it has read nothing", e);
-        }
-        if (life != null) {
-            for (Peer other : new Places(life.config()).all()) {
-                if (!other.equals(peer)) {
-                    world.network().reconnect(peer, other);
-                }
-            }
-        }
-    }
-
-    /** Begins a life, as often as it takes: the disk may end it before it has begun. */
+    /** Starts a process, as often as it takes: the disk may end it before it has begun. */
     private void begin() {
-        while (true) {
+        SimPlatform platform = new SimPlatform(world, this);
+        while (process == null) {
             try {
-                Peer.OfReplica member = (Peer.OfReplica)
-                        new Places(given).memberAt(peer).orElseThrow(() -> new IllegalStateException(id + " is spare"));
-                ReplicaMemory memory = ReplicaMemory.open(store, given, member.id());
-                mayForget |= OwnTail.isCounterLost(memory, !lived, world, id);
-                memory.begin(!lived);
-                world.coverage().count("store: " + memory.condition());
-                memory.findings().forEach(finding -> world.coverage().count("store: " + finding.category()));
-                begin(memory, Optional.empty());
-                return; // Even if it has stopped at once: it would do so again.
+                ReplicaLifecycle lifecycle = ReplicaLifecycle.open(platform.setup(given, store, !lived), platform);
+                world.coverage().count("store: " + lifecycle.condition());
+                lifecycle.findings().forEach(finding -> world.coverage().count("store: " + finding.category()));
+                if (lifecycle.membership().config().usig().isPresent()
+                        && world.usigs().wasAhead(id)) {
+                    world.coverage().count("USIG: was ahead of the store");
+                }
+                process = new ProcessRun(world, this, lifecycle, random);
             } catch (PowerFailure e) {
                 world.note("replica crashes while it starts", id, "crashes while it starts: " + e.getMessage());
                 endDisk(ending());
-            } catch (StoreException e) {
-                world.note("replica cannot start", id, "cannot start: " + e.getMessage());
-                disk.kill();
+            } catch (IOException | ConfigException e) {
+                refused(e);
                 return;
             }
         }
+        process.beginEpoch();
     }
 
-    /** @param first the first event, unless that is to be read from the store */
-    private void begin(ReplicaMemory memory, Optional<Event.Recovered> first) throws StoreException {
-        ReplicaCore core = world.cores()
-                .replica(
-                        memory.membership().config(),
-                        world.members().replicas().get(id.value()),
-                        world.newService(),
-                        world.usigs().of(id, memory.membership().config()));
-        world.usigs().uses(id, memory.membership().config().usig().isPresent());
-        Event.Recovered recovered =
-                first.isPresent() ? first.get() : OwnTail.recover(memory, !lived, core.validator(), world, id);
-        memory.follow(() -> world.usigs().lastInLog(id));
-        if (lived || recovered.amnesic()) {
-            remember(!recovered.amnesic());
+    /** Only a disk that fails or was damaged may keep a correct replica from starting. */
+    private void refused(Exception cause) {
+        world.note("replica cannot start", id, "cannot start: " + cause.getMessage());
+        disk.kill();
+        boolean diskFailed = cause instanceof StoreException store && store.reason() == StoreException.Reason.FAILED;
+        if (watched && !mayForget && !diskFailed) {
+            world.violated(new Violation("restarts", id + " cannot start: " + cause.getMessage()));
+        }
+    }
+
+    /** Its process begins an epoch, after a start or after the epoch before. */
+    void entered(ClusterConfig config, Event.Recovered first) {
+        world.usigs().uses(id, config.usig().isPresent());
+        if (first.amnesic() && world.usigs().of(id).durability() == UsigDurability.VOLATILE) {
+            world.note("USIG: a volatile counter is lost", id, "has lost the counter of its USIG");
+            mayForget = true;
+        }
+        if (lived || first.amnesic()) {
+            remember(!first.amnesic());
         }
         lived = true;
-        if (watched && !memory.membership().config().epoch().isFirst()) {
-            world.show(
-                    new Observation.InEpoch(world.now(), id, memory.membership().config()));
+        if (!config.epoch().isFirst()) {
+            show(new Observation.InEpoch(world.now(), id, config));
         }
-        disk.faults().takeBusyNanos();
-        life = new ReplicaLife(
-                world, this, core, outboxes.apply(memory.membership().config()), memory, random);
-        life.start(recovered, secret());
+    }
+
+    /** It is no member of the epoch that follows. */
+    void removed() {
+        world.note("replica was removed", id, "is no member of the cluster any more");
+        end(Ending.KILLED);
+    }
+
+    Outbox outboxIn(ClusterConfig config) {
+        return outboxes.apply(config);
+    }
+
+    /** Shows the checkers something, if this replica is a correct one. */
+    void show(Observation observation) {
+        if (watched) {
+            world.show(observation);
+        }
     }
 
     private void remember(boolean intact) {
@@ -255,8 +254,8 @@ public final class SimReplica implements SimNetwork.Node {
         }
     }
 
-    /** What nobody else knows of this life of it. */
-    private Bytes secret() {
+    /** What nobody else knows of this run of its protocol. */
+    Bytes secret() {
         Randomness stream = world.seed().stream("replica secret", id.value());
         ByteBuffer secret = ByteBuffer.allocate(2 * Long.BYTES);
         return Bytes.wrap(secret.putLong(stream.nextLong()).putLong(world.now()).array());
@@ -269,7 +268,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Stops it at once. */
     public void crash(Ending ending) {
-        if (life != null) {
+        if (process != null) {
             world.note("replica crashes", id, "crashes: " + ending);
             end(ending);
         }
@@ -345,15 +344,11 @@ public final class SimReplica implements SimNetwork.Node {
     }
 
     private void end(Ending ending) {
-        endLife();
-        endDisk(ending);
-    }
-
-    private void endLife() {
-        life.end();
-        life = null;
+        process.kill();
+        process = null;
         paused = false;
         backlog.clear();
+        endDisk(ending);
     }
 
     private Ending ending() {
@@ -374,7 +369,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Starts it again, unless it is up. */
     public void restart(boolean withDisk) {
-        if (life != null) {
+        if (process != null) {
             return;
         }
         if (!withDisk) {
@@ -387,7 +382,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Stops it for a while, as SIGSTOP does: what arrives meanwhile waits. */
     public void pause() {
-        if (life != null) {
+        if (process != null) {
             if (!paused) {
                 world.note("replica pauses", id, "pauses");
             }
@@ -426,17 +421,17 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Its service comes to the end of nothing any more, for as long as it lives; its protocol goes on. */
     public void hangService() {
-        if (life != null) {
+        if (process != null) {
             world.note("service hangs", id, "has a service that hangs");
-            life.service().hang();
+            process.service().hang();
         }
     }
 
     /** Its service goes on. */
     public void resumeService() {
-        if (life != null) {
+        if (process != null) {
             world.note("service goes on", id, "has a service that goes on");
-            life.service().goOn();
+            process.service().goOn();
         }
     }
 
@@ -451,17 +446,13 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** It found its own state broken. */
     void halt(String reason) {
-        if (watched) {
-            world.show(new Observation.ReplicaHalted(world.now(), id, reason));
-        }
+        show(new Observation.ReplicaHalted(world.now(), id, reason));
         stop(reason);
     }
 
     /** It had forgotten what it said, and takes part again. */
     void rejoined() {
-        if (watched) {
-            world.show(new Observation.Rejoined(world.now(), id));
-        }
+        show(new Observation.Rejoined(world.now(), id));
     }
 
     /** It cannot go on. */
@@ -486,17 +477,12 @@ public final class SimReplica implements SimNetwork.Node {
 
     @Override
     public void receive(Packet packet, long sentAtNanos) {
-        if (life == null) {
+        if (process == null) {
             world.network().lose(packet, peer, "the receiver is down");
         } else if (paused && backlog.size() >= MAX_BACKLOG) {
             world.network().lose(packet, peer, "the receiver is paused");
         } else {
-            ReplicaLife current = life;
-            whenRunning(() -> {
-                if (life == current) {
-                    current.receive(packet, sentAtNanos);
-                }
-            });
+            inThisEpoch(epoch -> epoch.receive(packet, sentAtNanos));
         }
     }
 
@@ -512,20 +498,22 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Which replica a machine is for this one; empty if it is down, or for a client. */
     private Optional<ReplicaId> member(Peer other) {
-        return Optional.ofNullable(life)
-                .flatMap(current -> current.places().memberAt(other))
+        return epoch().flatMap(current -> current.places().memberAt(other))
                 .filter(Peer.OfReplica.class::isInstance)
                 .map(replica -> ((Peer.OfReplica) replica).id());
     }
 
     private void handleLater(Event event) {
-        if (life != null) {
-            ReplicaLife current = life;
-            whenRunning(() -> {
-                if (life == current) {
-                    current.handle(event);
-                }
-            });
-        }
+        inThisEpoch(epoch -> epoch.handle(event));
+    }
+
+    /** Now, or when it resumes; but not if its process or its epoch has ended by then. */
+    private void inThisEpoch(Consumer<EpochRun> step) {
+        epoch().ifPresent(current ->
+                whenRunning(() -> epoch().filter(current::equals).ifPresent(step)));
+    }
+
+    private Optional<EpochRun> epoch() {
+        return Optional.ofNullable(process).map(ProcessRun::epoch);
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ServiceRunner;
+import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Scheduler;
 import java.io.IOException;
@@ -20,27 +21,28 @@ final class VirtualService {
     /** How long to wait for a snapshot under way, even where writing one takes no time: keeping it does. */
     private static final long WAITING_NANOS = 100_000;
 
-    /** What the service thread tells the replica's thread. */
-    interface Listener {
-        void done(Event event);
-
-        /** A state is in the store. */
-        void stateKept(SequenceNumber at);
+    /** The process in which the service runs. */
+    interface Owner {
+        /** Stores a state, and then goes on. */
+        void keep(SequenceNumber at, StateImage image, Runnable then);
 
         /** The service cannot go on: it cannot write its state, or an Error came out of it. */
-        void failed(Throwable cause);
+        void serviceFailed(Throwable cause);
     }
+
+    /** @param done gets what the service did */
+    private record Work(Effect.ForService effect, Consumer<Event> done) {}
 
     private final Scheduler scheduler;
     private final Randomness random;
     private final NodeTiming timing;
     private final ServiceRunner runner;
-    private final LiveMemory memory;
+
     /** Runs something unless the replica has crashed since; later, if it is paused. */
     private final Consumer<Runnable> ifAlive;
 
-    private final Listener listener;
-    private final Deque<Effect.ForService> waiting = new ArrayDeque<>();
+    private final Owner owner;
+    private final Deque<Work> waiting = new ArrayDeque<>();
     private boolean busy;
     private int snapshotsUnderWay;
     /** Whether the service hangs in whatever it is doing. */
@@ -53,24 +55,28 @@ final class VirtualService {
             Randomness random,
             NodeTiming timing,
             ServiceRunner runner,
-            LiveMemory memory,
             Consumer<Runnable> ifAlive,
-            Listener listener) {
+            Owner owner) {
         this.scheduler = scheduler;
         this.random = random;
         this.timing = timing;
         this.runner = runner;
-        this.memory = memory;
+
         this.ifAlive = ifAlive;
-        this.listener = listener;
+        this.owner = owner;
     }
 
     /** Has the service do something, after everything before. */
-    void give(Effect.ForService effect) {
-        waiting.add(effect);
+    void give(Effect.ForService effect, Consumer<Event> done) {
+        waiting.add(new Work(effect, done));
         if (!busy) {
             next();
         }
+    }
+
+    /** An epoch has ended. As in production, the work that has begun is finished. */
+    void dropWaiting() {
+        waiting.clear();
     }
 
     /** From now on the service comes to the end of nothing. */
@@ -87,84 +93,87 @@ final class VirtualService {
     }
 
     private void next() {
-        Effect.ForService effect = waiting.poll();
-        busy = effect != null;
+        Work work = waiting.poll();
+        busy = work != null;
+        if (!busy) {
+            return;
+        }
+        Effect.ForService effect = work.effect();
+        Consumer<Event> done = work.done();
         if (effect instanceof Effect.Execute execute) {
-            step(() -> runner.execute(execute, listener::done));
+            step(() -> runner.execute(execute, done::accept), done);
         } else if (effect instanceof Effect.Read read) {
-            step(() -> runner.read(read));
+            step(() -> runner.read(read), done);
         } else if (effect instanceof Effect.Predict predict) {
-            step(() -> runner.predict(predict));
+            step(() -> runner.predict(predict), done);
         } else if (effect instanceof Effect.Judge judge) {
-            step(() -> runner.judge(judge));
+            step(() -> runner.judge(judge), done);
         } else if (effect instanceof Effect.TakeSnapshot takeSnapshot) {
-            takeSnapshot(takeSnapshot);
+            takeSnapshot(takeSnapshot, done);
         } else if (effect instanceof Effect.InstallState install) {
-            awaitSnapshots(install);
+            awaitSnapshots(install, done);
         }
     }
 
-    private void step(Supplier<Event> work) {
+    private void step(Supplier<Event> work, Consumer<Event> done) {
         later(random.between(0, timing.maxExecutionNanos()), () -> {
             Event event;
             try {
                 event = work.get();
             } catch (Error e) {
-                listener.failed(e); // As in production: whether others get it, too, is unknown.
+                owner.serviceFailed(e); // As in production: whether others get it, too, is unknown.
                 return;
             }
             next();
-            listener.done(event);
+            done.accept(event);
         });
     }
 
     /** What was given before comes to its end first, snapshots that are being written included. */
-    private void awaitSnapshots(Effect.InstallState effect) {
+    private void awaitSnapshots(Effect.InstallState effect, Consumer<Event> done) {
         if (snapshotsUnderWay > 0) {
-            later(timing.maxSnapshotNanos(), () -> awaitSnapshots(effect));
+            later(timing.maxSnapshotNanos(), () -> awaitSnapshots(effect, done));
             return;
         }
         later(random.between(0, timing.maxSnapshotNanos()), () -> {
             try {
                 Event.StateInstalled installed = runner.install(effect);
-                memory.keep(effect.sequenceNumber(), effect.image(), () -> {
-                    listener.stateKept(effect.sequenceNumber());
+                owner.keep(effect.sequenceNumber(), effect.image(), () -> {
                     next();
-                    listener.done(installed);
+                    done.accept(installed);
                 });
             } catch (IOException e) {
-                listener.failed(e);
+                owner.serviceFailed(e);
             }
         });
     }
 
     /** One at a time, as in production. */
-    private void takeSnapshot(Effect.TakeSnapshot effect) {
+    private void takeSnapshot(Effect.TakeSnapshot effect, Consumer<Event> done) {
         if (snapshotsUnderWay > 0) {
-            later(WAITING_NANOS + timing.maxSnapshotNanos(), () -> takeSnapshot(effect));
+            later(WAITING_NANOS + timing.maxSnapshotNanos(), () -> takeSnapshot(effect, done));
             return;
         }
         try {
             ServiceRunner.PendingSnapshot snapshot = runner.takeSnapshot(effect);
             snapshotsUnderWay++;
-            later(random.between(0, timing.maxSnapshotNanos()), () -> write(snapshot));
+            later(random.between(0, timing.maxSnapshotNanos()), () -> write(snapshot, done));
             next();
         } catch (IOException e) {
-            listener.failed(e);
+            owner.serviceFailed(e);
         }
     }
 
-    private void write(ServiceRunner.PendingSnapshot snapshot) {
+    private void write(ServiceRunner.PendingSnapshot snapshot, Consumer<Event> done) {
         try {
             Event.SnapshotTaken taken = snapshot.write();
             snapshot.close();
-            memory.keep(taken.sequenceNumber(), taken.image(), () -> {
-                listener.stateKept(taken.sequenceNumber());
+            owner.keep(taken.sequenceNumber(), taken.image(), () -> {
                 snapshotsUnderWay--;
-                listener.done(taken);
+                done.accept(taken);
             });
         } catch (IOException e) {
-            listener.failed(e);
+            owner.serviceFailed(e);
         }
     }
 

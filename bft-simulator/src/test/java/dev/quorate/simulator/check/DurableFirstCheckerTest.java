@@ -63,6 +63,19 @@ final class DurableFirstCheckerTest {
     }
 
     @Test
+    void aCounterMovesOnlyForADraftThatIsKept() {
+        DurableFirstChecker counting = new DurableFirstChecker(2, Digest.sha256());
+        ReplicaId replica = new ReplicaId(1);
+        Digest message = Digest.sha256(new byte[1]);
+
+        assertThat(counting.observe(new Observation.Counted(0, replica, message)))
+                .isPresent();
+        counting.observe(new Observation.DraftKept(0, replica, message));
+        assertThat(counting.observe(new Observation.Counted(0, replica, message)))
+                .isEmpty();
+    }
+
+    @Test
     void aPrepareNeedsProposalAndBatch() {
         Digest nothing = Batches.nullBatch().digest();
         assertThat(says(prepare(1, nothing))).isFalse();

@@ -293,11 +293,11 @@ public final class CrashScripts {
         Protocol protocol = Protocol.MINBFT;
         Scenario scenario = small(protocol, cores).usigs(durability).start();
         execute(scenario, 5);
-        for (int round = 0; round < 6; round++) {
+        for (int round = 0; round < 9; round++) {
             finish(scenario, protocol);
             scenario.runFor(Duration.ofSeconds(1)); // Nobody writes anything any more but what is asked for next.
             for (int i = 0; i < replicas(protocol); i++) {
-                scenario.replica(i).endAtDiskOperation(round % 3, Ending.POWER_LOST);
+                scenario.replica(i).endAtDiskOperation(round, Ending.POWER_LOST);
             }
             ask(scenario, 2);
             scenario.runFor(Duration.ofSeconds(20));

@@ -131,7 +131,7 @@ class EpochBorderScenariosTest {
         assertThat(cluster.client(1).config().epoch().number()).isEqualTo(2);
     }
 
-    /** Its store is full of messages whose counter no longer counts. */
+    /** Its store is full of messages whose counter no longer counts. Only the current configuration names its new USIG. */
     @Test
     void whoWasAwayWhileAllGotNewUsigsFindsItsWayAndVotes() {
         start(Scenario.minbft(4));
@@ -146,6 +146,7 @@ class EpochBorderScenariosTest {
         });
         execute(0, 3);
 
+        cluster.replica(2).give(cluster.config(0));
         cluster.restart(2);
         awaitAllIn(2);
         cluster.replica(1).crash(Ending.KILLED);

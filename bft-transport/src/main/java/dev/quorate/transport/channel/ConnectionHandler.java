@@ -58,7 +58,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             // Before anything else: other threads write through the event loop, which is busy here.
             setup.hello().sendTo(channel);
         }
-        setup.traffic().connected();
+        if (!(last instanceof ConnectionHandler)) {
+            setup.traffic().connected();
+        }
         pipeline.get(FrameDecoder.class).allow(limits.maxFrameBytes(), limits.maxMessageBytes(), room);
         if (pipeline.get(KEEP_ALIVE) != null) {
             pipeline.remove(KEEP_ALIVE);

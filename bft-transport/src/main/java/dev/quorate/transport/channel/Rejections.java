@@ -26,7 +26,7 @@ public final class Rejections {
     /** Lines of one kind; {@code replica} is empty for those that clients cause. */
     private record Kind(String message, Optional<Peer> replica) {}
 
-    private final String owner;
+    private volatile String owner;
     private final Map<RejectionReason, LongAdder> counts;
     private final Map<RejectionReason, LogThrottle> throttles;
     private final Map<Kind, LogThrottle> otherThrottles = new ConcurrentHashMap<>();
@@ -43,6 +43,11 @@ public final class Rejections {
         }
         counts = Collections.unmodifiableMap(adders);
         throttles = Collections.unmodifiableMap(limits);
+    }
+
+    /** The owner has another id in a new epoch. */
+    public void rename(String name) {
+        owner = name;
     }
 
     /**

@@ -209,7 +209,7 @@ final class ClientDriver {
 
     /** The replicas that have given wrong answers lately. On any thread. */
     List<ReplicaId> contradicted() {
-        return faulty.lately();
+        return faulty.lately(cluster);
     }
 
     /** Whatever has not completed completes with {@link Reason#CLOSED}. */
@@ -369,7 +369,7 @@ final class ClientDriver {
         } else if (effect instanceof ClientEffect.Fail fail) {
             fail(fail.ticket(), fail.reason());
         } else if (effect instanceof ClientEffect.Contradicted lie) {
-            if (faulty.caught(lie.replica()) > 0) {
+            if (faulty.caught(lie.replica(), cluster) > 0) {
                 LOG.warn(
                         "{}: {} is faulty: its answer differs from the one that enough others vouch for",
                         core.id(),

@@ -1,61 +1,58 @@
 package dev.quorate.transport.driver;
 
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.runtime.EffectQueue;
-import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.core.storage.StoreException;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Applies the protocol's effects. For the replica thread only, which waits for the store. */
 final class EffectApplier {
     /** Small requests can ask for large results again, and each reply that waits holds copies of one. */
     private static final int MOST_REPLY_BYTES = 4 << 20;
 
-    private final ReplicaCore core;
-    private final Persistence persistence;
+    /** Carries out the effects that are not for the store, the network or the timers. */
+    interface Handler {
+        void forService(Effect.ForService work);
+
+        void report(Notice notice);
+
+        /** An effect has led to an event for the protocol. */
+        void happened(Event event);
+
+        Event.UsigRenewed renew(Effect.RenewUsig renewal) throws IOException;
+
+        void ended(Effect.EndEpoch end);
+
+        /** The store or the USIG has failed, and the replica has to stop. */
+        void failed(IOException cause);
+    }
+
+    private final ReplicaId self;
     private final Outgoing outgoing;
-    private final ServiceThread service;
     private final TimerQueue timers;
-    private final Consumer<Notice> notices;
     private final ReplicaObserver observer;
-    private final Consumer<Event> happened;
-    private final Consumer<Event.Recovered> ended;
-    private final Consumer<IOException> failed;
+    private final Handler handler;
     private final EffectQueue effects;
+
     private long replyBytes;
 
-    /**
-     * @param happened gets the events that some effects produce
-     * @param ended gets the first event of the next epoch
-     * @param failed stops the replica, since its store or its USIG has failed
-     */
     EffectApplier(
-            ReplicaCore core,
-            Persistence persistence,
+            ReplicaId self,
+            EffectQueue.Store store,
             Outgoing outgoing,
-            ServiceThread service,
             TimerQueue timers,
-            Consumer<Notice> notices,
             ReplicaObserver observer,
-            Consumer<Event> happened,
-            Consumer<Event.Recovered> ended,
-            Consumer<IOException> failed) {
-        this.core = core;
-        this.persistence = persistence;
+            Handler handler) {
+        this.self = self;
         this.outgoing = outgoing;
-        this.service = service;
         this.timers = timers;
-        this.notices = notices;
         this.observer = observer;
-        this.happened = happened;
-        this.ended = ended;
-        this.failed = failed;
-        this.effects = new EffectQueue(persistence, this::await, this::carryOut);
+        this.handler = handler;
+        this.effects = new EffectQueue(store, this::await, this::carryOut);
     }
 
     /**
@@ -81,13 +78,13 @@ final class EffectApplier {
 
     /** Whether the queued effects should be applied before anything more is handled. */
     boolean mustApply() {
-        return persistence.mustPersist() || replyBytes > MOST_REPLY_BYTES;
+        return replyBytes > MOST_REPLY_BYTES;
     }
 
-    private void await(EffectQueue.Deed deed, Runnable then) {
+    private void await(EffectQueue.StoreAction action, Runnable then) {
         try {
-            deed.run();
-        } catch (StoreException e) {
+            action.run();
+        } catch (IOException e) {
             fail(e);
             return;
         }
@@ -95,7 +92,7 @@ final class EffectApplier {
     }
 
     private void carryOut(Effect effect) {
-        observer.applied(core.id(), effect);
+        observer.applied(self, effect);
         if (effect instanceof Effect.Send send) {
             outgoing.send(send.to(), send.message().frame());
         } else if (effect instanceof Effect.Broadcast broadcast) {
@@ -103,20 +100,20 @@ final class EffectApplier {
         } else if (effect instanceof Effect.SendToClient reply) {
             outgoing.sendToClient(reply.to(), reply.session(), reply.reply().frame());
         } else if (effect instanceof Effect.ForService work) {
-            service.carryOut(work);
+            handler.forService(work);
         } else if (effect instanceof Effect.StartTimer start) {
             timers.start(start.timer(), System.nanoTime() + start.delay().toNanos());
         } else if (effect instanceof Effect.StopTimer stop) {
             timers.stop(stop.timer());
         } else if (effect instanceof Effect.Report report) {
-            notices.accept(report.notice());
+            handler.report(report.notice());
         } else if (effect instanceof Effect.ReportKept asked) {
-            happened.accept(new Event.Kept(asked.ticket()));
+            handler.happened(new Event.Kept(asked.ticket()));
         } else if (effect instanceof Effect.RenewUsig renewal) {
             renew(renewal);
         } else if (effect instanceof Effect.EndEpoch end) {
             outgoing.sendToAll(end.handover().frame());
-            ended.accept(end.memory());
+            handler.ended(end);
         } else if (effect instanceof Effect.Halt halt) {
             throw new HaltException(halt.reason());
         } else if (!isForStoreOnly(effect)) {
@@ -130,7 +127,7 @@ final class EffectApplier {
 
     private void renew(Effect.RenewUsig renewal) {
         try {
-            happened.accept(persistence.renew(renewal));
+            handler.happened(handler.renew(renewal));
         } catch (IOException e) {
             fail(e);
         }
@@ -139,6 +136,6 @@ final class EffectApplier {
     /** Cancels all queued effects. */
     private void fail(IOException cause) {
         effects.cancel();
-        failed.accept(cause);
+        handler.failed(cause);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.transport.driver;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import java.util.List;
 import java.util.Map;
@@ -7,7 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Tracks the replicas caught lying, and when each was reported. Thread-safe. */
+/** Tracks the replicas caught lying by their numbers, which no epoch changes, and when each was reported. Thread-safe. */
 final class FaultyPeers {
     /** A replica that has not lied for this long counts as repaired. */
     private static final long REMEMBERED_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -17,7 +18,7 @@ final class FaultyPeers {
     private record Lies(long lastNanos, long reportedNanos, long since) {}
 
     private final LongSupplier nanos;
-    private final Map<ReplicaId, Lies> liars = new TreeMap<>();
+    private final Map<Integer, Lies> liars = new TreeMap<>();
 
     /** @param nanos a clock that never goes back */
     FaultyPeers(LongSupplier nanos) {
@@ -29,7 +30,8 @@ final class FaultyPeers {
      *
      * @return how many there were since the last report, if it is time for another one; otherwise 0
      */
-    synchronized long caught(ReplicaId liar) {
+    synchronized long caught(ReplicaId id, ClusterConfig config) {
+        int liar = config.replica(id).number();
         long now = nanos.getAsLong();
         Lies before = liars.get(liar);
         boolean due = before == null || now - before.reportedNanos >= SILENCE_NANOS;
@@ -38,10 +40,13 @@ final class FaultyPeers {
         return due ? lies : 0;
     }
 
-    /** Those who lied lately, in the order of their ids. */
-    synchronized List<ReplicaId> lately() {
+    /** The members of {@code config} that lied lately, in the order of their ids. */
+    synchronized List<ReplicaId> lately(ClusterConfig config) {
         long now = nanos.getAsLong();
         liars.values().removeIf(lies -> now - lies.lastNanos >= REMEMBERED_NANOS);
-        return List.copyOf(liars.keySet());
+        return config.replicas().stream()
+                .filter(replica -> liars.containsKey(replica.number()))
+                .map(ClusterConfig.ReplicaInfo::id)
+                .toList();
     }
 }

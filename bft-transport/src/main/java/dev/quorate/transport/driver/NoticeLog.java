@@ -1,10 +1,12 @@
 package dev.quorate.transport.driver;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.runtime.Membership;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.transport.channel.LogThrottle;
 import dev.quorate.transport.channel.Rejections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -19,7 +21,7 @@ import org.slf4j.event.Level;
 final class NoticeLog implements Consumer<Notice> {
     private static final Logger LOG = LoggerFactory.getLogger(NoticeLog.class);
 
-    private final ReplicaId self;
+    private volatile Membership membership;
     private final Rejections rejections;
     private final FaultyPeers faulty;
     private final Map<Class<? extends Notice>, LogThrottle> throttles = new HashMap<>();
@@ -29,10 +31,20 @@ final class NoticeLog implements Consumer<Notice> {
     private final LongAdder checkpointStalls = new LongAdder();
 
     /** @param faulty is told who has lied */
-    NoticeLog(ReplicaId self, Rejections rejections, FaultyPeers faulty) {
-        this.self = self;
+    NoticeLog(Membership membership, Rejections rejections, FaultyPeers faulty) {
+        this.membership = membership;
         this.rejections = rejections;
         this.faulty = faulty;
+    }
+
+    /** Notices name replicas by their ids in this epoch from now on. */
+    void enter(Membership next) {
+        membership = next;
+    }
+
+    /** The current members that have lied lately, in the order of their ids. */
+    List<ReplicaId> liars() {
+        return faulty.lately(membership.config());
     }
 
     long batchesCommitted() {
@@ -68,15 +80,15 @@ final class NoticeLog implements Consumer<Notice> {
                     "at " + wrong.sequenceNumber() + " it vouches for a state that differs from the one that a quorum"
                             + " vouches for. Either its service is not deterministic, or its machine is faulty");
         } else if (!views(notice) && !states(notice)) {
-            LOG.debug("{}: {}", self, notice);
+            LOG.debug("{}: {}", membership.self(), notice);
         }
     }
 
     private void caught(ReplicaId liar, String proof) {
-        long lies = faulty.caught(liar);
+        long lies = faulty.caught(liar, membership.config());
         if (lies > 0) {
             String times = lies == 1 ? "" : " (" + lies + " times since the last report)";
-            LOG.warn("{}: {} is faulty: {}{}", self, liar, proof, times);
+            LOG.warn("{}: {} is faulty: {}{}", membership.self(), liar, proof, times);
         }
     }
 
@@ -135,7 +147,7 @@ final class NoticeLog implements Consumer<Notice> {
                     Level.ERROR,
                     notice,
                     "cannot rejoin: too many replicas lost their stores (" + tooMany.replicas()
-                            + "), so nothing can be ordered any more. Restore the store of one of them, or create a new"
+                            + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or create a new"
                             + " cluster from a backup of the service's state");
         } else {
             return false;
@@ -146,6 +158,6 @@ final class NoticeLog implements Consumer<Notice> {
     private void log(Level level, Notice notice, String what) {
         throttles
                 .computeIfAbsent(notice.getClass(), kind -> new LogThrottle())
-                .log(note -> LOG.atLevel(level).log("{} {}{}", self, what, note));
+                .log(note -> LOG.atLevel(level).log("{} {}{}", membership.self(), what, note));
     }
 }

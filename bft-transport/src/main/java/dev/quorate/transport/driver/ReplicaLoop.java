@@ -9,20 +9,23 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
-import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replica thread: the only one that touches the protocol.
+ * What the replica thread does in one epoch. It is the only one that touches the protocol.
  *
  * <p>It takes all waiting events, has the protocol handle each, and then applies the effects of all of them together:
  * one sync, one flush. Load, not a timer, forms the groups. What other replicas sent goes before what clients sent, but
@@ -36,7 +39,7 @@ final class ReplicaLoop {
 
     private final ReplicaCore core;
     private final ReplicaProtocol protocol;
-    private final Thread thread;
+
     private final Waiter waiter = new Waiter();
 
     // Neither needs a bound: see InboundQueue for messages; of everything else there is a constant number at a time.
@@ -51,114 +54,81 @@ final class ReplicaLoop {
 
     private Outgoing outgoing;
     private EffectApplier applier;
-    private Runnable onStopped;
-    /** Null once the protocol has received it, since it may hold a whole state. */
-    private Event.Recovered recovered;
 
     private volatile boolean stopping;
-    private volatile boolean running = true;
+
     private volatile ProtocolStatus lastStatus;
 
-    ReplicaLoop(String name, ReplicaCore core, TimerQueue timers, ReplicaObserver observer) {
+    ReplicaLoop(ReplicaCore core, TimerQueue timers, ReplicaObserver observer) {
         this.core = core;
         this.protocol = core.protocol();
         this.timers = timers;
         this.observer = observer;
         this.lastStatus = protocol.status();
-        this.thread = new Thread(this::run, name);
-        // The replica keeps the process alive, so a program only has to start it.
-        thread.setDaemon(false);
     }
 
-    /**
-     * Starts the thread. Work may have been posted before.
-     *
-     * @param memory what the protocol has to know first
-     * @param onStopped called on the thread when it ends, whatever the reason
-     */
-    void start(EffectApplier effectApplier, Outgoing channels, Optional<Event.Recovered> memory, Runnable onStopped) {
-        this.applier = effectApplier;
-        this.outgoing = channels;
-        this.recovered = memory.orElse(null);
-        this.onStopped = onStopped;
-        thread.start();
-    }
-
-    /** Has the thread do something; dropped once it has stopped. On any thread. */
+    /** Has the replica thread do something; dropped once the loop has stopped. On any thread. */
     void post(Work work, boolean beforeClients) {
         (beforeClients ? urgent : normal).add(work);
         waiter.signal();
     }
 
-    /** Stops the replica because of what happened on another thread. On any thread. */
-    void fail(String what, Throwable cause) {
-        if (cause instanceof StoreException) {
-            LOG.error("{} stops: {}", core.id(), cause.getMessage());
-        } else {
-            LOG.error("{} stops: {}", core.id(), what, cause);
-        }
-        stop();
-    }
-
-    /** Has the thread end soon. Returns at once. On any thread. */
+    /** Has {@link #run} return soon. On any thread. */
     void stop() {
         stopping = true;
         waiter.signal();
     }
 
-    /** Waits until the thread has ended; returns whether it has. */
-    boolean join(long timeoutMillis) throws InterruptedException {
-        if (thread != Thread.currentThread()) {
-            thread.join(timeoutMillis);
+    /** Where the replica stands, or where it stood when it was asked last, if it does not answer in time. On any thread. */
+    ProtocolStatus status(long timeoutMillis) {
+        CompletableFuture<ProtocolStatus> answer = new CompletableFuture<>();
+        try {
+            if (!stopping) {
+                post(new Work.Query(answer), true);
+                return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.debug("{} is busy or has stopped", core.id(), e);
         }
-        return !thread.isAlive() || thread == Thread.currentThread();
-    }
-
-    boolean isRunning() {
-        return running && !stopping;
-    }
-
-    /** Where the replica stood when it was asked last. */
-    ProtocolStatus lastStatus() {
         return lastStatus;
     }
 
-    private void run() {
+    /**
+     * Handles work until it is stopped. Work may have been posted before.
+     *
+     * @param first gives the first event. No variable keeps that, because it may hold whole states
+     * @throws HaltException if the protocol finds its own state wrong
+     */
+    void run(Supplier<Event.Recovered> first, EffectApplier effectApplier, Outgoing channels) {
+        applier = effectApplier;
+        outgoing = channels;
         try {
-            giveMemory();
+            give(first.get());
             give(new Event.Started(newSecret()));
             applyEffects();
             while (!stopping) {
-                clockIsRead = false;
-                boolean busy = takeWork();
-                busy |= fireTimers();
-                if (busy) {
-                    // At the end of each round, even if something came meanwhile: under load it always does.
-                    handle(new Event.Drained(System.currentTimeMillis()));
-                    applyEffects();
-                } else {
-                    waiter.await(
-                            timers.nanosToNext(System.nanoTime(), LONGEST_WAIT_NANOS),
-                            () -> stopping || !urgent.isEmpty() || !normal.isEmpty());
-                }
+                runRound();
             }
-        } catch (HaltException e) {
-            LOG.error("{} stops, since its state is wrong: {}", core.id(), e.getMessage());
-        } catch (Throwable e) {
-            // A stopped replica is safe; one that goes on after a step that was cut short may not be.
-            LOG.error("{} stops after an unexpected failure", core.id(), e);
         } finally {
-            running = false;
-            onStopped.run();
-            observer.stopped(core.id());
+            stopping = true;
             answerQueries();
         }
     }
 
-    private void giveMemory() {
-        if (recovered != null) {
-            give(recovered);
-            recovered = null;
+    private void runRound() {
+        clockIsRead = false;
+        boolean busy = takeWork();
+        busy |= fireTimers();
+        if (busy) {
+            // At the end of each round, even if something came meanwhile: under load it always does.
+            handle(new Event.Drained(System.currentTimeMillis()));
+            applyEffects();
+        } else {
+            waiter.await(
+                    timers.nanosToNext(System.nanoTime(), LONGEST_WAIT_NANOS),
+                    () -> stopping || !urgent.isEmpty() || !normal.isEmpty());
         }
     }
 

@@ -2,12 +2,12 @@ package dev.quorate.transport.driver;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.storage.Durability;
@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * A replica's channels to the other replicas and to clients. As an {@link Acceptor} it is called by event loops, as
+ * A replica's connections to the other replicas and to clients in one epoch. As an {@link Acceptor} it is called by event loops, as
  * {@link Outgoing} by the replica thread.
  */
 final class ReplicaNetwork implements Outgoing, Acceptor {
@@ -47,8 +47,8 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     private final ReplicaLoop loop;
     private final WorkerPool workers;
     private final Rejections rejections;
-    private final FaultyPeers faulty;
-    private final Traffic traffic = new Traffic();
+    private final ReplicaReports reports;
+    private final Traffic traffic;
     private final ClientConnections clients;
     private final ClientMemory clientMemory;
     private final TransportLimits limits;
@@ -58,7 +58,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     /** By replica id: how many connections take up room, or may yet. */
     private final AtomicIntegerArray connections;
 
-    private final LastingChannels channels;
+    private final ReplicaChannels channels;
     private final ChannelSetup setup;
     private volatile boolean closed;
     private boolean endsEpoch;
@@ -66,30 +66,25 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     /** What has frames to flush. Only for the replica thread. */
     private final Set<Connection> written = new LinkedHashSet<>();
 
-    /**
-     * @param durability what the replica's store promises, if it has one
-     * @param handovers how earlier epochs ended
-     */
+    /** @param durability what the replica's store promises, if it has one */
     ReplicaNetwork(
-            ClusterConfig config,
-            Identity identity,
-            LastingChannels channels,
-            ReplicaCore core,
+            ReplicaLifecycle.Current current,
             Optional<Durability> durability,
-            Handovers handovers,
             TransportLimits limits,
+            ReplicaChannels channels,
             ReplicaLoop loop,
             WorkerPool workers,
-            Rejections rejections,
-            FaultyPeers faulty) {
+            ReplicaReports reports) {
+        ClusterConfig config = current.membership().config();
         this.channels = channels;
-        this.core = core;
+        this.core = current.core();
         this.durability = durability;
-        this.handovers = handovers;
+        this.handovers = current.membership().handovers();
         this.loop = loop;
         this.workers = workers;
-        this.rejections = rejections;
-        this.faulty = faulty;
+        this.reports = reports;
+        this.rejections = reports.rejections();
+        this.traffic = reports.traffic();
         this.limits = limits;
         this.clients = new ClientConnections(limits);
         this.clientMemory = new ClientMemory(limits.maxClientBytes());
@@ -98,7 +93,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
         this.setup = new ChannelSetup(
                 new Peer.OfReplica(core.id()),
                 Hello.ofReplica(config),
-                channels.security(identity, config),
+                channels.security(current.identity(), config),
                 channels.members(config),
                 limits,
                 rejections,
@@ -127,10 +122,6 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 }
             }
         }
-    }
-
-    Traffic traffic() {
-        return traffic;
     }
 
     /** The epoch has ended, and all stay connected for the next one. */
@@ -306,6 +297,6 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 surplus,
                 status.rejoining(),
                 durability,
-                faulty.lately());
+                reports.liars());
     }
 }

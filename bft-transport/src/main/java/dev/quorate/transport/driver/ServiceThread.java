@@ -6,9 +6,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
-import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -35,14 +33,19 @@ final class ServiceThread {
         void keep(SequenceNumber at, StateImage image) throws StoreException;
     }
 
+    @FunctionalInterface
+    private interface Step {
+        void run() throws Exception;
+    }
+
     private final ServiceRunner service;
     private final StateStore states;
     private final StoreUse storeUse = new StoreUse();
-    private final Consumer<Event> done;
+
     private final Consumer<Throwable> failed;
 
     /** Bounded by the protocol, which executes no further than its window, and admits few reads. */
-    private final Queue<Callable<Optional<Event>>> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Step> waiting = new ConcurrentLinkedQueue<>();
 
     private final Waiter waiter = new Waiter();
     private final Thread thread;
@@ -57,14 +60,13 @@ final class ServiceThread {
 
     /**
      * @param states keeps the service's states
-     * @param done gets what the service did
+     *
      * @param failed gets a fatal failure of the service; nothing is executed any more
      */
-    ServiceThread(
-            String name, ServiceRunner service, StateStore states, Consumer<Event> done, Consumer<Throwable> failed) {
+    ServiceThread(String name, ServiceRunner service, StateStore states, Consumer<Throwable> failed) {
         this.service = service;
         this.states = states;
-        this.done = done;
+
         this.failed = failed;
         this.thread = new Thread(this::run, name);
         thread.setDaemon(true);
@@ -79,42 +81,51 @@ final class ServiceThread {
         thread.start();
     }
 
-    /** Has the service do something, after everything before. On any thread. */
-    void carryOut(Effect.ForService effect) {
-        add(step(effect));
+    /**
+     * Has the service do something, after everything before. On any thread.
+     *
+     * @param done gets what the service did
+     */
+    void carryOut(Effect.ForService effect, Consumer<Event> done) {
+        add(() -> run(effect, done));
     }
 
-    private void add(Callable<Optional<Event>> step) {
+    /** An epoch has ended, and its work that has not begun is not needed. The next one begins by installing a state. */
+    void dropWaiting() {
+        waiting.clear();
+    }
+
+    private void add(Step step) {
         waiting.add(step);
         waiter.signal();
     }
 
-    private Callable<Optional<Event>> step(Effect.ForService effect) {
+    private void run(Effect.ForService effect, Consumer<Event> done) throws Exception {
         if (effect instanceof Effect.Execute execute) {
-            return () -> Optional.of(service.execute(execute, done::accept));
+            done.accept(service.execute(execute, done::accept));
         } else if (effect instanceof Effect.Read read) {
-            return () -> Optional.of(service.read(read));
+            done.accept(service.read(read));
         } else if (effect instanceof Effect.Predict predict) {
-            return () -> Optional.of(service.predict(predict));
+            done.accept(service.predict(predict));
         } else if (effect instanceof Effect.Judge judge) {
-            return () -> Optional.of(service.judge(judge));
+            done.accept(service.judge(judge));
         } else if (effect instanceof Effect.TakeSnapshot snapshot) {
-            return () -> takeSnapshot(snapshot);
+            takeSnapshot(snapshot, done);
         } else if (effect instanceof Effect.InstallState install) {
-            return () -> install(install);
+            done.accept(install(install));
+        } else {
+            throw new IllegalArgumentException("not for the service: " + effect);
         }
-        throw new IllegalArgumentException("not for the service: " + effect);
     }
 
-    private Optional<Event> takeSnapshot(Effect.TakeSnapshot effect) throws Exception {
+    private void takeSnapshot(Effect.TakeSnapshot effect, Consumer<Event> done) throws Exception {
         awaitSnapshot();
         ServiceRunner.PendingSnapshot pending = service.takeSnapshot(effect);
         openSnapshot = pending;
-        writing = snapshots.submit(() -> write(pending));
-        return Optional.empty();
+        writing = snapshots.submit(() -> write(pending, done));
     }
 
-    private void write(ServiceRunner.PendingSnapshot pending) {
+    private void write(ServiceRunner.PendingSnapshot pending, Consumer<Event> done) {
         try {
             if (!stopped) {
                 Event.SnapshotTaken taken = pending.write();
@@ -129,7 +140,6 @@ final class ServiceThread {
                 if (pending.equals(openSnapshot)) {
                     awaitSnapshot();
                 }
-                return Optional.empty();
             });
         }
     }
@@ -145,11 +155,11 @@ final class ServiceThread {
     }
 
     /** A snapshot of the old state finishes first. */
-    private Optional<Event> install(Effect.InstallState effect) throws Exception {
+    private Event install(Effect.InstallState effect) throws Exception {
         awaitSnapshot();
         Event.StateInstalled installed = service.install(effect);
         storeUse.run(() -> states.keep(effect.sequenceNumber(), effect.image()));
-        return Optional.of(installed);
+        return installed;
     }
 
     /** Reports a failure, unless the replica is stopping and so cut the work short. */
@@ -177,18 +187,18 @@ final class ServiceThread {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.warn("The service could not close its view", e);
+            LOG.warn("The service could not close its snapshot", e);
         }
     }
 
     private void carryOutAll() {
         try {
             while (!stopped) {
-                Callable<Optional<Event>> step = waiting.poll();
+                Step step = waiting.poll();
                 if (step == null) {
                     waiter.await(Long.MAX_VALUE, () -> stopped || !waiting.isEmpty());
                 } else {
-                    step.call().ifPresent(done);
+                    step.run();
                 }
             }
         } catch (Throwable e) {

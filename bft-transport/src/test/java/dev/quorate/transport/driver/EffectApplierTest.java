@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
@@ -15,20 +14,18 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.StableCertificate;
-import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.TimerId;
-import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.testing.LocalCluster;
-import dev.quorate.transport.SlowlyWritten;
 import dev.quorate.transport.channel.Connection;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
@@ -58,28 +55,14 @@ class EffectApplierTest {
         reply = cluster.replicaSealer(0)
                 .seal(new Reply(
                         new ReplicaId(0), View.ZERO, new RequestId(new ClientId(5), 77, 1), Result.ok(Bytes.EMPTY)));
-        ServiceThread service = new ServiceThread(
-                "test-service",
-                new ServiceRunner(null, Limits.defaults()),
-                (at, image) -> {},
-                event -> {},
-                failure -> {});
-        applier = new EffectApplier(
-                ReplicaCore.create(cluster.config(), cluster.replica(0), new SlowlyWritten()),
-                new Disk(),
-                new Recorder(),
-                service,
-                timers,
-                notice -> happened.add("report"),
-                new ReplicaObserver() {
-                    @Override
-                    public void applied(ReplicaId self, Effect effect) {
-                        observed.add(effect);
-                    }
-                },
-                reported::add,
-                next -> happened.add("next epoch"),
-                failure -> happened.add("stop: " + failure.getMessage()));
+        ReplicaObserver observer = new ReplicaObserver() {
+            @Override
+            public void applied(ReplicaId self, Effect effect) {
+                observed.add(effect);
+            }
+        };
+        Rest rest = new Rest();
+        applier = new EffectApplier(new ReplicaId(0), rest, new Recorder(), timers, observer, rest);
     }
 
     private void apply(Effect... effects) {
@@ -94,7 +77,7 @@ class EffectApplierTest {
                 .seal(new Handover(new ReplicaId(0), StableCertificate.INITIAL, Bytes.EMPTY));
         Event.Recovered memory = new Event.Recovered(new TreeMap<>(), List.of(), false, true);
         apply(new Effect.Broadcast(commit), new Effect.EndEpoch(handover, memory), new Effect.Broadcast(commit));
-        assertThat(happened).containsExactly("broadcast", "keep the end", "send to all", "next epoch", "flush");
+        assertThat(happened).containsExactly("broadcast", "send to all", "next epoch", "flush");
     }
 
     @Test
@@ -178,7 +161,7 @@ class EffectApplierTest {
         }
     }
 
-    private final class Disk implements Persistence {
+    private final class Rest implements EffectQueue.Store, EffectApplier.Handler {
         @Override
         public void persist(List<Effect.Persist> records) throws StoreException {
             requireWorking();
@@ -186,13 +169,13 @@ class EffectApplierTest {
         }
 
         @Override
-        public void carryOut(Effect.Discard discard) {
+        public void discard(Effect.Discard discard) {
             happened.add("discard " + discard.stable().value());
         }
 
         @Override
-        public void endEpoch(Effect.EndEpoch end) {
-            happened.add("keep the end");
+        public void ended(Effect.EndEpoch end) {
+            happened.add("next epoch");
         }
 
         @Override
@@ -203,8 +186,23 @@ class EffectApplierTest {
         }
 
         @Override
-        public boolean mustPersist() {
-            return false;
+        public void forService(Effect.ForService work) {
+            happened.add("service");
+        }
+
+        @Override
+        public void report(Notice notice) {
+            happened.add("report");
+        }
+
+        @Override
+        public void happened(Event event) {
+            reported.add(event);
+        }
+
+        @Override
+        public void failed(IOException cause) {
+            happened.add("stop: " + cause.getMessage());
         }
     }
 

@@ -2,7 +2,11 @@ package dev.quorate.transport.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.testing.LocalCluster;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -13,29 +17,46 @@ class FaultyPeersTest {
     private long now = Long.MAX_VALUE; // Clocks that never go back may overflow.
     private final FaultyPeers peers = new FaultyPeers(() -> now);
 
+    private final ClusterConfig config;
+
+    FaultyPeersTest() throws IOException {
+        config = LocalCluster.of(5, 1).config();
+    }
+
     private void pass(long minutes) {
         now += TimeUnit.MINUTES.toNanos(minutes);
     }
 
     @Test
     void aLiarIsReportedOnceAndAgainAfterTenMinutes() {
-        assertThat(peers.caught(TWO)).isEqualTo(1);
-        assertThat(peers.caught(TWO)).isZero();
-        assertThat(peers.caught(ONE)).isEqualTo(1);
+        assertThat(peers.caught(TWO, config)).isEqualTo(1);
+        assertThat(peers.caught(TWO, config)).isZero();
+        assertThat(peers.caught(ONE, config)).isEqualTo(1);
         pass(9);
-        assertThat(peers.caught(TWO)).isZero();
+        assertThat(peers.caught(TWO, config)).isZero();
         pass(1);
-        assertThat(peers.caught(TWO)).isEqualTo(3);
-        assertThat(peers.caught(TWO)).isZero();
+        assertThat(peers.caught(TWO, config)).isEqualTo(3);
+        assertThat(peers.caught(TWO, config)).isZero();
+    }
+
+    @Test
+    void aLiarKeepsItsRecordUnderAnotherId() {
+        peers.caught(ONE, config);
+        peers.caught(TWO, config);
+
+        ClusterConfig next = ClusterChange.of(config).removeReplica(ONE).next();
+
+        assertThat(peers.lately(next))
+                .containsExactly(next.replicaNumbered(2).orElseThrow().id());
     }
 
     @Test
     void oneThatHasNotLiedForAnHourIsForgotten() {
-        peers.caught(TWO);
+        peers.caught(TWO, config);
         pass(50);
-        peers.caught(ONE);
-        assertThat(peers.lately()).containsExactly(ONE, TWO);
+        peers.caught(ONE, config);
+        assertThat(peers.lately(config)).containsExactly(ONE, TWO);
         pass(10);
-        assertThat(peers.lately()).containsExactly(ONE);
+        assertThat(peers.lately(config)).containsExactly(ONE);
     }
 }

@@ -28,8 +28,8 @@ class ServiceThreadTest {
     private final SlowlyWritten service = new SlowlyWritten();
     private final List<Event> done = new CopyOnWriteArrayList<>();
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-    private final ServiceThread thread = new ServiceThread(
-            "test", new ServiceRunner(service, Limits.defaults()), (at, image) -> {}, done::add, failures::add);
+    private final ServiceThread thread =
+            new ServiceThread("test", new ServiceRunner(service, Limits.defaults()), (at, image) -> {}, failures::add);
 
     @BeforeEach
     void start() {
@@ -46,9 +46,9 @@ class ServiceThreadTest {
 
     @Test
     void operationsExecuteWhileAViewIsWritten() {
-        thread.carryOut(execute(1));
-        thread.carryOut(snapshot(1));
-        thread.carryOut(execute(2));
+        thread.carryOut(execute(1), done::add);
+        thread.carryOut(snapshot(1), done::add);
+        thread.carryOut(execute(2), done::add);
         eventually().until(() -> done.contains(executed(2)));
         assertThat(done).containsExactly(executed(1), executed(2));
 
@@ -64,9 +64,9 @@ class ServiceThreadTest {
 
     @Test
     void theNextViewIsTakenOnceTheOneBeforeIsClosed() {
-        thread.carryOut(snapshot(1));
-        thread.carryOut(snapshot(2));
-        thread.carryOut(execute(3));
+        thread.carryOut(snapshot(1), done::add);
+        thread.carryOut(snapshot(2), done::add);
+        thread.carryOut(execute(3), done::add);
         eventually().until(() -> service.openViews() == 1);
         service.writeOn();
         eventually().until(() -> done.size() == 3);
@@ -77,8 +77,8 @@ class ServiceThreadTest {
 
     @Test
     void aStateIsInstalledOnceTheOldOneIsWritten() {
-        thread.carryOut(snapshot(1));
-        thread.carryOut(new Effect.InstallState(seq(4), image()));
+        thread.carryOut(snapshot(1), done::add);
+        thread.carryOut(new Effect.InstallState(seq(4), image()), done::add);
         eventually().until(() -> service.openViews() == 1);
         assertThat(service.restored()).isZero();
         service.writeOn();
@@ -91,16 +91,14 @@ class ServiceThreadTest {
     @Test
     void statesAreKeptBeforeTheyAreReported() {
         List<String> order = new CopyOnWriteArrayList<>();
-        ServiceThread keeping = new ServiceThread(
-                "keeping",
-                new ServiceRunner(service, Limits.defaults()),
-                into(order),
-                event -> order.add(event.getClass().getSimpleName()),
-                failures::add);
+        ServiceThread keeping =
+                new ServiceThread("keeping", new ServiceRunner(service, Limits.defaults()), into(order), failures::add);
         keeping.start();
         service.writeOn();
-        keeping.carryOut(snapshot(1));
-        keeping.carryOut(new Effect.InstallState(seq(4), image()));
+        keeping.carryOut(snapshot(1), event -> order.add(event.getClass().getSimpleName()));
+        keeping.carryOut(
+                new Effect.InstallState(seq(4), image()),
+                event -> order.add(event.getClass().getSimpleName()));
         eventually().until(() -> order.size() == 4);
         assertThat(order).containsExactly("keep 1", "SnapshotTaken", "keep 4", "StateInstalled");
         keeping.stop();
@@ -115,11 +113,10 @@ class ServiceThreadTest {
                 (at, image) -> {
                     throw new StoreException(StoreException.Reason.FAILED, "a test says so");
                 },
-                done::add,
                 failures::add);
         failing.start();
         service.writeOn();
-        failing.carryOut(snapshot(1));
+        failing.carryOut(snapshot(1), done::add);
         eventually().until(() -> failures.size() == 1);
         assertThat(failures.get(0)).hasMessage("a test says so");
         assertThat(done).isEmpty();
@@ -135,7 +132,7 @@ class ServiceThreadTest {
     void aViewThatCannotBeWrittenStopsTheReplica() {
         service.failWriting();
         service.writeOn();
-        thread.carryOut(snapshot(1));
+        thread.carryOut(snapshot(1), done::add);
         eventually().until(() -> failures.size() == 1);
         assertThat(failures.get(0)).hasMessage("a test says so");
         eventually().until(() -> service.openViews() == 0);
@@ -143,9 +140,9 @@ class ServiceThreadTest {
 
     @Test
     void whatIsCutShortByStoppingIsNoFailure() throws InterruptedException {
-        thread.carryOut(snapshot(1));
-        thread.carryOut(snapshot(2));
-        thread.carryOut(new Effect.InstallState(seq(4), image()));
+        thread.carryOut(snapshot(1), done::add);
+        thread.carryOut(snapshot(2), done::add);
+        thread.carryOut(new Effect.InstallState(seq(4), image()), done::add);
         eventually().until(() -> service.openViews() == 1);
         thread.stop();
         assertThat(thread.join(30_000)).isTrue();

@@ -34,8 +34,8 @@ public final class ServiceRunner {
     public static final int PORTION_BYTES = 4 << 20;
 
     private final ReplicatedService service;
-    private final int maxResultBytes;
-    private final int maxPredictionBytes;
+    private volatile int maxResultBytes;
+    private volatile int maxPredictionBytes;
     /** How many exceptions of each type the service has thrown, by kind of call. */
     private final Map<String, Long> failures = new TreeMap<>();
 
@@ -47,17 +47,13 @@ public final class ServiceRunner {
 
     public ServiceRunner(ReplicatedService service, Limits limits) {
         this.service = service;
-        this.maxResultBytes = limits.get(Limit.MAX_RESULT_BYTES);
-        this.maxPredictionBytes = limits.get(Limit.MAX_PREDICTION_BYTES);
+        use(limits);
     }
 
-    /** Goes on with the same service under other limits. This runner is not to be used any more. */
-    public ServiceRunner in(Limits limits) {
-        ServiceRunner next = new ServiceRunner(service, limits);
-        next.executed = executed;
-        next.lastImage = lastImage;
-        next.lastImageAt = lastImageAt;
-        return next;
+    /** Takes the limits of a new epoch. On any thread: nobody waits for the results of the epoch before any more. */
+    public void use(Limits limits) {
+        maxResultBytes = limits.get(Limit.MAX_RESULT_BYTES);
+        maxPredictionBytes = limits.get(Limit.MAX_PREDICTION_BYTES);
     }
 
     /** Whether the service predicts: see {@link PredictingService}. */

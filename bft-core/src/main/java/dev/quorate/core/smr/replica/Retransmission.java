@@ -186,9 +186,9 @@ public final class Retransmission {
         }
     }
 
-    /** Shows a peer the stable checkpoint, once in an interval. */
+    /** Shows a peer the stable checkpoint, once in an interval. The state with which the epoch began needs no proof. */
     public void prove(ReplicaId peer) {
-        if (gotProof.add(peer)) {
+        if (parts.window.low().isAfter(parts.epochEnd.begin().sequenceNumber()) && gotProof.add(peer)) {
             send(peer, parts.sealer.seal(new Stable(parts.self, parts.checkpoints.certificate())));
         }
     }

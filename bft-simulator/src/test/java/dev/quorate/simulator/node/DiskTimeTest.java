@@ -8,7 +8,10 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.runtime.EffectQueue;
-import dev.quorate.core.runtime.ReplicaMemory;
+import dev.quorate.core.runtime.Platform;
+import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
@@ -18,20 +21,23 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.SimService;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.kernel.Seed;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Effects wait for a simulated disk, which may fail, and may be where a replica ends. */
-final class LiveMemoryTest implements LiveMemory.Owner {
+final class DiskTimeTest implements DiskTime.Owner {
     private static final ReplicaId SELF = new ReplicaId(0);
-    private static final ClusterConfig CLUSTER = Members.create(
-                    new Seed(1), Protocol.PBFT, SimulatedSignatures.NAME, 4, 1, Limits.defaults())
-            .config();
+    private static final Members MEMBERS =
+            Members.create(new Seed(1), Protocol.PBFT, SimulatedSignatures.NAME, 4, 1, Limits.defaults());
+    private static final ClusterConfig CLUSTER = MEMBERS.config();
 
     private final Scheduler scheduler = new Scheduler();
     private final SimulatedDisk disk = new SimulatedDisk(1);
@@ -40,10 +46,20 @@ final class LiveMemoryTest implements LiveMemory.Owner {
     private final List<String> failures = new ArrayList<>();
     private final EffectQueue queue;
 
-    LiveMemoryTest() throws StoreException {
-        ReplicaMemory memory = ReplicaMemory.open(files, CLUSTER, SELF, true);
+    DiskTimeTest() throws IOException {
+        ReplicaLifecycle lifecycle = ReplicaLifecycle.open(
+                new ReplicaSetup(
+                        CLUSTER,
+                        MEMBERS.replicas().get(0),
+                        new SimService(),
+                        ReplicaObserver.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(files),
+                        true),
+                Platform.PRODUCTION);
         disk.faults().takeBusyNanos();
-        queue = new EffectQueue(memory, new LiveMemory(memory, disk, scheduler, Runnable::run, this), applied::add);
+        queue = new EffectQueue(lifecycle, new DiskTime(disk, scheduler, Runnable::run, this), applied::add);
     }
 
     @Override
@@ -53,7 +69,7 @@ final class LiveMemoryTest implements LiveMemory.Owner {
     }
 
     @Override
-    public void failed(StoreException cause) {
+    public void failed(IOException cause) {
         failures.add("failed");
         queue.cancel();
     }

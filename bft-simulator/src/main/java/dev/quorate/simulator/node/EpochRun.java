@@ -4,7 +4,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Message;
@@ -14,17 +13,18 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.runtime.ReplicaCore;
-import dev.quorate.core.runtime.ReplicaMemory;
+import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.TimerId;
-import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.wire.Drafts;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.OperationsDigest;
 import dev.quorate.simulator.check.Violation;
@@ -38,25 +38,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * One life of a replica, from a start to a crash: drives the production state machine as the production driver does,
- * and watches what it does.
- */
-final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
+/** Drives the protocol of one epoch as the production driver does, and shows the checkers what it does. */
+final class EpochRun {
     private static final int MANY_PARTS = 50;
+
+    /** What the outcome of validation depends on, besides the frame and its sender. */
+    private record Context(long epoch, int hashOfUsigs) {}
 
     private final World world;
     private final SimReplica replica;
     private final ReplicaCore core;
     private final Outbox outbox;
-    private final ReplicaMemory kept;
-    private final LiveMemory memory;
+    private final ProcessRun process;
     private final EffectQueue effects;
-    private final VirtualService service;
+
     private final ClusterConfig config;
 
-    /** What the outcome of validation depends on, besides the frame and its sender. */
-    private final Object context;
+    private final Context context;
 
     private final Places places;
     private final List<Peer> others;
@@ -75,26 +73,22 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
 
     private boolean draining;
 
-    ReplicaLife(
-            World world, SimReplica replica, ReplicaCore core, Outbox outbox, ReplicaMemory memory, Randomness random) {
+    EpochRun(World world, SimReplica replica, ProcessRun process, Randomness random) {
+        ReplicaLifecycle.Current current = process.lifecycle().current();
         this.world = world;
         this.replica = replica;
-        this.core = core;
-        this.outbox = outbox;
+        this.process = process;
         this.random = random;
-        this.kept = memory;
-        this.config = memory.membership().config();
-        this.context = config.epoch().code();
+        this.core = current.core();
+        this.config = current.membership().config();
+        this.outbox = replica.outboxIn(config);
+        this.context = new Context(config.epoch().code(), config.usig().hashCode());
         this.places = new Places(config);
         this.others = places.all().stream()
                 .filter(machine -> !machine.equals(replica.peer()))
                 .toList();
-        this.handovers = memory.membership().handovers();
-        LiveMemory live = new LiveMemory(memory, replica.disk(), world.scheduler(), this::ifAlive, this);
-        this.effects = new EffectQueue(memory, live, this::apply);
-        this.memory = live;
-        this.service = new VirtualService(
-                world.scheduler(), random, world.timing(), core.service(), live, this::ifAlive, this);
+        this.handovers = current.membership().handovers();
+        this.effects = new EffectQueue(process.lifecycle(), process.disk(), this::apply);
     }
 
     void end() {
@@ -106,10 +100,6 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
         return core.protocol().status();
     }
 
-    VirtualService service() {
-        return service;
-    }
-
     ClusterConfig config() {
         return config;
     }
@@ -118,7 +108,7 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
         return places;
     }
 
-    /** Runs something unless this life has ended by then; a paused replica does it when it resumes. */
+    /** Runs something unless this epoch has ended by then; a paused replica does it when it resumes. */
     private void ifAlive(Runnable step) {
         if (alive) {
             replica.whenRunning(step);
@@ -150,18 +140,27 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
         }
     }
 
-    /** Begins this life. */
-    void start(Event.Recovered recovered, Bytes secret) {
+    void start(Event.Recovered recovered) {
         if (replica.isWatched()) {
-            world.show(new Observation.Kept(world.now(), replica.id(), recovered.records(), memory.isDurable()));
-            recovered.states().keySet().forEach(this::stateKept);
+            world.show(new Observation.Kept(
+                    world.now(),
+                    replica.id(),
+                    recovered.records(),
+                    process.disk().isDurable()));
+            recovered
+                    .states()
+                    .keySet()
+                    .forEach(at -> world.show(new Observation.StateKept(world.now(), replica.id(), at)));
         }
         give(recovered);
-        handle(new Event.Started(secret));
+        handle(new Event.Started(replica.secret()));
     }
 
     /** Gives the protocol an event, and carries out what it wants; the time before the first of those that it gathers. */
     void handle(Event event) {
+        if (!alive) {
+            return;
+        }
         if (draining || event instanceof Event.Drained) {
             give(event);
             return;
@@ -232,28 +231,41 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
         }
     }
 
-    private void kept(Effect.Persist record) {
-        if (replica.isWatched()) {
-            List<Verified<? extends Message>> messages = new ArrayList<>();
-            if (world.validatedFrames().of(record.record(), self(), core.validator(), context)
-                    instanceof Validation.Accepted accepted) {
-                messages.add(accepted.message());
-            }
-            world.show(new Observation.Kept(world.now(), replica.id(), messages, memory.isDurable()));
+    private void kept(Bytes record) {
+        if (!replica.isWatched()) {
+            return;
         }
+        Optional<Digest> draft = config.usig().isPresent() ? Drafts.digestOf(record) : Optional.empty();
+        List<Verified<? extends Message>> messages = new ArrayList<>();
+        if (draft.isPresent()) {
+            world.show(new Observation.DraftKept(world.now(), replica.id(), draft.get()));
+        } else {
+            validOwn(record).ifPresent(messages::add);
+        }
+        world.show(new Observation.Kept(
+                world.now(), replica.id(), messages, process.disk().isDurable()));
     }
 
-    @Override
-    public void stateKept(SequenceNumber at) {
-        if (replica.isWatched()) {
-            world.show(new Observation.StateKept(world.now(), replica.id(), at));
+    /** A replica checks what it makes as it checks what it receives. */
+    private Optional<Verified<? extends Message>> validOwn(Bytes frame) {
+        Validation validation = world.validatedFrames().of(frame, self(), core.validator(), context);
+        if (validation instanceof Validation.Accepted accepted) {
+            return Optional.of(accepted.message());
         }
+        world.violated(new Violation("makes-valid", id() + " sends or stores what it would reject: " + validation));
+        return Optional.empty();
+    }
+
+    private void send(Verified<? extends Message> message, List<Peer> to) {
+        if (replica.isWatched() && validOwn(message.frame()).isPresent()) {
+            said(message);
+        }
+        outbox.send(message, to);
     }
 
     /** Shows the checkers what binds this replica. They have seen messages of earlier epochs, where it may have had another id. */
     private void said(Verified<? extends Message> message) {
-        if (replica.isWatched()
-                && (message.message().type().proof() != Proof.CHANNEL || message.message() instanceof Commit)
+        if ((message.message().type().proof() != Proof.CHANNEL || message.message() instanceof Commit)
                 && message.message() instanceof ReplicaMessage own
                 && own.replica().equals(id())
                 && message.envelope().membershipEpoch() == config.epoch().code()) {
@@ -263,11 +275,9 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
 
     private void apply(Effect effect) {
         if (effect instanceof Effect.Send send) {
-            said(send.message());
-            outbox.send(send.message(), List.of(places.of(send.to())));
+            send(send.message(), List.of(places.of(send.to())));
         } else if (effect instanceof Effect.Broadcast broadcast) {
-            said(broadcast.message());
-            outbox.send(broadcast.message(), others());
+            send(broadcast.message(), others);
             if (replica.isWatched() && broadcast.message().message() instanceof Checkpoint own) {
                 world.show(
                         new Observation.CheckpointTaken(world.now(), replica.id(), own.sequenceNumber(), own.root()));
@@ -276,13 +286,13 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
             outbox.send(reply.reply(), List.of(new Peer.OfClient(reply.to())));
         } else if (effect instanceof Effect.Execute execute) {
             executions.given(execute);
-            service.give(execute);
+            process.service().give(execute, this::handle);
         } else if (effect instanceof Effect.ForService work) {
             if (work instanceof Effect.InstallState install
                     && install.image().chunks().size() >= MANY_PARTS) {
                 world.coverage().count("replica has fetched a state of many parts");
             }
-            service.give(work);
+            process.service().give(work, this::handle);
         } else if (effect instanceof Effect.StartTimer start) {
             startTimer(start);
         } else if (effect instanceof Effect.StopTimer stop) {
@@ -291,20 +301,17 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
             world.journal().add(new SimEvent.Noticed(world.now(), id(), report.notice()));
             replica.noticed(report.notice());
         } else if (effect instanceof Effect.Persist record) {
-            kept(record);
+            kept(record.record());
         } else if (effect instanceof Effect.EndEpoch end) {
-            outbox.send(end.handover(), others());
+            send(end.handover(), others);
             for (ClientInfo client : config.clients()) {
                 outbox.send(end.handover(), List.of(new Peer.OfClient(client.id())));
             }
-            if (status().rejoining().isPresent() && !end.memory().amnesic()) {
-                replica.rejoined();
-            }
-            replica.endEpoch(kept, end.memory());
+            process.nextEpoch(end, status().rejoining().isPresent());
         } else if (effect instanceof Effect.ReportKept asked) {
             handle(new Event.Kept(asked.ticket()));
         } else if (effect instanceof Effect.RenewUsig renew) {
-            handle(new Event.UsigRenewed(world.usigs().renew(replica.id(), renew.epoch())));
+            process.disk().succeeds(() -> handle(process.lifecycle().renew(renew)));
         } else if (effect instanceof Effect.Halt halt) {
             replica.halt(halt.reason());
         } else if (!(effect instanceof Effect.Discard)) {
@@ -334,28 +341,8 @@ final class ReplicaLife implements VirtualService.Listener, LiveMemory.Owner {
         }
     }
 
-    @Override
-    public void done(Event event) {
-        handle(event);
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-        replica.halt("the service cannot go on: " + cause);
-    }
-
-    @Override
-    public void ended(String during) {
-        replica.crash(during);
-    }
-
-    @Override
-    public void failed(StoreException cause) {
-        replica.stop("its store failed: " + cause.getMessage());
-    }
-
     /** The machines of the other replicas. */
-    private List<Peer> others() {
+    List<Peer> others() {
         return others;
     }
 

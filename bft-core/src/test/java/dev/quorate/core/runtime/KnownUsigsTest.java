@@ -1,4 +1,4 @@
-package dev.quorate.transport.driver;
+package dev.quorate.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.helpers.NOPLogger;
 
 /** With which USIGs replicas may rejoin, if their kind can tell. */
 class KnownUsigsTest {
@@ -39,7 +40,11 @@ class KnownUsigsTest {
 
     private KnownUsigs known(List<UsigIdentity> identities) throws IOException {
         return new KnownUsigs(
-                provider, context("2"), new UsigConfig(provider.name(), Map.of(), identities), id -> List.of());
+                provider,
+                context("2"),
+                new UsigConfig(provider.name(), Map.of(), identities),
+                id -> List.of(),
+                NOPLogger.NOP_LOGGER);
     }
 
     @Test

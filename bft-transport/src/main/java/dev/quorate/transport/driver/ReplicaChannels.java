@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * The parts of a replica's channels that last from one epoch to the next: the listener, all connections, and the
  * threads that serve them. Otherwise all members would have to reconnect at the same moment. Thread-safe.
  */
-final class LastingChannels {
+final class ReplicaChannels {
     private static final int MAX_EVENT_LOOPS = 4;
     private static final long STOP_TIMEOUT_MILLIS = 5000;
     private static final int MOST_TLS_TASKS = 4096;
@@ -48,9 +48,8 @@ final class LastingChannels {
     /** Incoming connections, held between two epochs. */
     private final List<Connection> accepted = new ArrayList<>();
 
-    /** @param id the replica's id in its first epoch here, for the names of threads */
-    LastingChannels(ReplicaId id) {
-        String name = "quorate-replica-" + id.value();
+    /** @param name begins the names of the threads */
+    ReplicaChannels(String name) {
         loops = IoThreads.eventLoops(name + "-io", MAX_EVENT_LOOPS);
         // If too many tasks wait, the next handshake fails.
         tlsTasks = IoThreads.forHandshakes(name + "-tls", Runtime.getRuntime().availableProcessors(), MOST_TLS_TASKS);

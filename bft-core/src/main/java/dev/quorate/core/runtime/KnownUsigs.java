@@ -1,4 +1,4 @@
-package dev.quorate.transport.driver;
+package dev.quorate.core.runtime;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.UsigConfig;
@@ -16,19 +16,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The USIGs of all replicas in one epoch of the cluster: those of its configuration, and perhaps older ones. Thread-safe. */
 final class KnownUsigs implements UiVerifier {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownUsigs.class);
 
     /**
-     * How far one REJOIN may raise the epoch of a USIG. Epochs are finite: a replica that jumped to the last one while it
+     * How far one REJOIN may raise the generation of a USIG. They are finite: a replica that jumped to the last one while it
      * was compromised could never rejoin. A correct replica skips one or two for each start that fails.
      */
     static final int LONGEST_STEP = 1 << 16;
 
-    /** For each replica, by the epochs of its USIGs. */
+    /** For each replica, by the generations of its USIGs. */
     private final List<Map<Long, UsigVerifier>> verifiers = new ArrayList<>();
 
     private final UsigProvider provider;
@@ -46,7 +44,8 @@ final class KnownUsigs implements UiVerifier {
             UsigProvider provider,
             UsigContext context,
             UsigConfig usigs,
-            Function<ReplicaId, List<UsigIdentity>> earlier)
+            Function<ReplicaId, List<UsigIdentity>> earlier,
+            Logger log)
             throws IOException {
         this.provider = provider;
         this.context = context;
@@ -54,24 +53,23 @@ final class KnownUsigs implements UiVerifier {
         for (int id = 0; id < usigs.identities().size(); id++) {
             Map<Long, UsigVerifier> ofOne = new TreeMap<>();
             for (UsigIdentity identity : earlier.apply(new ReplicaId(id))) {
-                ofOne.put(identity.epoch(), verifier(provider, context, identity));
+                ofOne.put(identity.epoch(), verifier(identity, log));
             }
             UsigIdentity own = usigs.identities().get(id);
-            ofOne.put(own.epoch(), verifier(provider, context, own));
+            ofOne.put(own.epoch(), verifier(own, log));
             verifiers.add(ofOne);
         }
     }
 
     /** A faulty replica may have rejoined with an invalid USIG. Then all its UIs are rejected. */
-    private static UsigVerifier verifier(UsigProvider provider, UsigContext context, UsigIdentity identity)
-            throws IOException {
+    private UsigVerifier verifier(UsigIdentity identity, Logger log) throws IOException {
         try {
             return provider.verifier(context, identity);
         } catch (IllegalArgumentException e) {
             if (identity.epoch() == 0) {
                 throw e; // A new cluster's USIG: the configuration is wrong.
             }
-            LOG.warn("One of the cluster's USIGs is not valid here: {}", e.getMessage());
+            log.warn("One of the cluster's USIGs is not valid here: {}", e.getMessage());
             return (message, ui) -> false;
         }
     }

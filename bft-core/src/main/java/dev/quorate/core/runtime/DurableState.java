@@ -1,0 +1,221 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
+import dev.quorate.core.legacy.EarlierUsigs;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.minbft.EarlierRelease;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.core.storage.LogEntry;
+import dev.quorate.core.storage.OpenedStore;
+import dev.quorate.core.storage.Recovered;
+import dev.quorate.core.storage.ReplicaStore;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.KnownCounter;
+import java.io.Closeable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A replica's store in the terms of the protocol: its epoch, its records, its states and its USIG's counter. Nothing is written
+ * before {@link #begin}. {@link #keep} may be called by one thread while another calls the other methods.
+ */
+final class DurableState implements Closeable {
+    /** Marks the store of a new replica as used. */
+    private static final String BEGUN = "begun";
+
+    /** A counter of the USIG that the log has reached: generation and counter. */
+    private static final String USIG = "usig";
+
+    /** The last view of an {@linkplain EarlierRelease earlier release}: found once, at the first start with this one. */
+    private static final String UNSIGNED = "last-unsigned-view";
+
+    private final ReplicaStore store;
+
+    /** What was in the store when it was opened. {@link #recover} releases the records and states. */
+    private Recovered found;
+
+    /** Whether the replica never ran before. */
+    private boolean first;
+
+    /** Whether the replica may have sent something that the store lacks. */
+    private boolean amnesic;
+
+    /** @param bootstrap whether an empty store means that this replica never ran before, and not that its disk was lost */
+    DurableState(OpenedStore opened, boolean bootstrap) {
+        store = opened.store();
+        found = opened.recovered();
+        first = found.condition() == Condition.FRESH && bootstrap;
+        amnesic = !first && found.condition() != Condition.INTACT;
+    }
+
+    Durability durability() {
+        return store.durability();
+    }
+
+    boolean isFirstStart() {
+        return first;
+    }
+
+    boolean isAmnesic() {
+        return amnesic;
+    }
+
+    // --- at a start
+
+    /** What was in the store when it was opened. */
+    Recovered found() {
+        return found;
+    }
+
+    /** The last counter of this replica's USIG that the store knows. */
+    Optional<KnownCounter> knownCounter(RecordReader reader) {
+        Stream<KnownCounter> noted = Stream.ofNullable(found.cells().get(USIG))
+                .map(Bytes::unsafeBuffer)
+                .map(cell -> new KnownCounter(cell.getLong(), cell.getLong()));
+        Stream<KnownCounter> sent = found.records().stream()
+                .flatMap(record -> reader.ownUi(record.bytes()).stream())
+                .map(ui -> new KnownCounter(ui.epoch(), ui.counter()));
+        return Stream.concat(noted, sent)
+                .max(Comparator.comparingLong(KnownCounter::epoch).thenComparingLong(KnownCounter::counter));
+    }
+
+    /** The store and the USIG do not fit together, so the records are of no use: the replica has to rejoin. */
+    void distrust() {
+        first = false;
+        amnesic = true;
+    }
+
+    /** The replica starts in the epoch of {@code config}. From now on the store counts as used. */
+    void begin(ClusterConfig config) throws StoreException {
+        List<LogEntry> cells = new ArrayList<>();
+        if (first) {
+            cells.add(new LogEntry.Cell(BEGUN, Bytes.EMPTY));
+        } else if (amnesic && found.condition() != Condition.REJOINING) {
+            store.startOver();
+            found.cells().forEach((name, value) -> {
+                if (EpochCells.isHandover(name) || name.startsWith(EarlierUsigs.CELL)) {
+                    cells.add(new LogEntry.Cell(name, value));
+                }
+            });
+            found = new Recovered(found.condition(), List.of(), found.cells(), found.snapshots(), found.findings());
+        }
+        // The epoch is stored before any vote in it. Otherwise an older file could lead the replica there a second
+        // time.
+        cells.addAll(EpochCells.of(config));
+        if (!cells.isEmpty()) {
+            store.append(cells);
+        }
+    }
+
+    /**
+     * The first event of the protocol.
+     *
+     * @param completed messages that the USIG has certified and the log lacks; they are stored now
+     */
+    Event.Recovered recover(RecordReader reader, List<Bytes> completed) throws StoreException {
+        List<Verified<? extends Message>> records = new ArrayList<>();
+        SequenceNumber highest = reader.membership().config().epoch().begin();
+        for (LogEntry.Logged record : found.records()) {
+            reader.read(record.bytes()).ifPresent(records::add);
+            highest = record.sequenceNumber().isAfter(highest) ? record.sequenceNumber() : highest;
+        }
+        View lastUnsigned = lastUnsigned(reader.membership().config(), records);
+        List<Verified<? extends Message>> added = new ArrayList<>();
+        for (Bytes frame : completed) {
+            reader.read(frame).ifPresent(added::add);
+        }
+        if (!added.isEmpty()) {
+            store.append(logged(added, highest, reader.membership().config()));
+            records.addAll(added);
+        }
+        NavigableMap<SequenceNumber, StateImage> states = StoredImages.read(found.snapshots());
+        found = new Recovered(found.condition(), List.of(), found.cells(), List.of(), found.findings());
+        return new Event.Recovered(states, records, amnesic, first, lastUnsigned);
+    }
+
+    private View lastUnsigned(ClusterConfig config, List<Verified<? extends Message>> records) throws StoreException {
+        Bytes known = found.cells().get(UNSIGNED);
+        if (!config.epoch().isFirst()) {
+            return View.ZERO;
+        } else if (known != null) {
+            return new View(known.unsafeBuffer().getLong());
+        }
+        View last = EarlierRelease.lastUnsigned(records);
+        store.append(List.of(new LogEntry.Cell(
+                UNSIGNED,
+                Bytes.wrap(
+                        ByteBuffer.allocate(Long.BYTES).putLong(last.number()).array()))));
+        return last;
+    }
+
+    /** Records that stay for two windows after {@code from}, as the messages of a stream do. */
+    private static List<LogEntry> logged(
+            List<Verified<? extends Message>> messages, SequenceNumber from, ClusterConfig config) {
+        SequenceNumber neededUpTo = from.plus(2L * config.limits().get(Limit.WINDOW));
+        return messages.stream()
+                .<LogEntry>map(message -> new LogEntry.Logged(neededUpTo, message.frame()))
+                .toList();
+    }
+
+    // --- while the replica runs
+
+    void persist(List<Effect.Persist> records) throws StoreException {
+        List<LogEntry> group = new ArrayList<>(records.size());
+        for (Effect.Persist record : records) {
+            group.add(new LogEntry.Logged(record.sequenceNumber(), record.record()));
+        }
+        store.append(group);
+    }
+
+    /** Stores a counter of the USIG in a cell, which is never discarded. */
+    void note(KnownCounter counter) throws StoreException {
+        store.append(List.of(new LogEntry.Cell(
+                USIG,
+                Bytes.wrap(ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(counter.epoch())
+                        .putLong(counter.counter())
+                        .array()))));
+    }
+
+    void keep(SequenceNumber at, StateImage image) throws StoreException {
+        store.keep(StoredImages.toSnapshot(at, image));
+    }
+
+    void discardBelow(SequenceNumber stable) throws StoreException {
+        store.discardBelow(stable);
+    }
+
+    /**
+     * From now on this is the store of a replica in the epoch of {@code next}. A crash may leave any first part of what is written
+     * here. So the records follow the cells: in the epoch that has ended they would not be valid.
+     */
+    void endEpoch(Effect.EndEpoch end, ClusterConfig next) throws StoreException {
+        List<LogEntry> group = new ArrayList<>(EpochCells.after(end.handover(), next));
+        group.addAll(logged(end.memory().records(), next.epoch().begin(), next));
+        store.append(group);
+        first = false;
+        if (amnesic && !end.memory().amnesic()) {
+            store.endRejoin();
+            amnesic = false;
+        }
+    }
+
+    @Override
+    public void close() throws StoreException {
+        store.close();
+    }
+}

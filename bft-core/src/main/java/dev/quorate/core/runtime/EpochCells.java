@@ -1,0 +1,112 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.Renewal;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.storage.LogEntry;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The cells of a store that say in which epoch its replica is, and how earlier epochs ended. */
+final class EpochCells {
+    /** The HANDOVER of a change; the number of its epoch modulo {@link Handovers#KEPT} follows. */
+    private static final String HANDOVER = "handover-";
+
+    /** The HANDOVER of a configuration's newest renewal; the number follows likewise. */
+    private static final String RENEWAL = "renewal-";
+
+    /** The current configuration, if the cluster was changed while it ran. */
+    private static final String CONFIGURATION = "configuration";
+
+    /** What the current renewal changes in the configuration: its number, where the epoch began, and the {@link Renewal}. */
+    private static final String RENEWED = "renewed";
+
+    private EpochCells() {}
+
+    /** The membership in the later of two epochs: that of the cells, and that of {@code given}. */
+    static Membership read(Map<String, Bytes> cells, ClusterConfig given, ReplicaId id) {
+        Handovers handovers = Handovers.NONE;
+        for (Map.Entry<String, Bytes> cell : cells.entrySet()) {
+            if (isHandover(cell.getKey())) {
+                handovers = handovers.with(cell.getValue(), cell.getKey().startsWith(RENEWAL));
+            }
+        }
+        ClusterConfig current = given;
+        Bytes changed = cells.getOrDefault(CONFIGURATION, Bytes.EMPTY);
+        if (!changed.isEmpty()) {
+            current = later(current, ClusterConfig.parse(new String(changed.unsafeArray(), StandardCharsets.UTF_8)));
+        }
+        Bytes renewed = cells.getOrDefault(RENEWED, Bytes.EMPTY);
+        if (!renewed.isEmpty()) {
+            current = renewed(current, renewed.unsafeBuffer());
+        }
+        return new Membership(given, id, false, handovers).in(current);
+    }
+
+    private static ClusterConfig renewed(ClusterConfig config, ByteBuffer in) {
+        long number = in.getLong();
+        SequenceNumber begin = new SequenceNumber(in.getLong());
+        byte[] state = new byte[Digest.LENGTH];
+        in.get(state);
+        byte[] renewal = new byte[in.remaining()];
+        in.get(renewal);
+        return number == config.epoch().number()
+                ? later(config, config.followedBy(Bytes.wrap(renewal), begin, Digest.of(state)))
+                : config;
+    }
+
+    private static ClusterConfig later(ClusterConfig one, ClusterConfig other) {
+        return Epoch.isBefore(one.epoch().code(), other.epoch().code()) ? other : one;
+    }
+
+    /** Whether a cell holds a HANDOVER. It is signed, and so stays true when the other records are lost. */
+    static boolean isHandover(String name) {
+        return name.startsWith(HANDOVER) || name.startsWith(RENEWAL);
+    }
+
+    /** The cells of a replica that starts in the epoch of {@code config}. */
+    static List<LogEntry> of(ClusterConfig config) {
+        List<LogEntry> cells = new ArrayList<>();
+        if (!config.epoch().isFirst()) {
+            cells.add(configuration(config));
+        }
+        if (config.epoch().renewals() > 0) {
+            cells.add(renewal(config));
+        }
+        return cells;
+    }
+
+    /** The cells that change when {@code handover} leads to {@code next}. A renewal spares the configuration, which may be long. */
+    static List<LogEntry> after(Verified<Handover> handover, ClusterConfig next) {
+        long number = handover.envelope().membershipEpoch() % Handovers.KEPT;
+        return Handovers.isRenewal(handover.message())
+                ? List.of(new LogEntry.Cell(RENEWAL + number, handover.frame()), renewal(next))
+                : List.of(new LogEntry.Cell(HANDOVER + number, handover.frame()), configuration(next));
+    }
+
+    private static LogEntry configuration(ClusterConfig config) {
+        return new LogEntry.Cell(CONFIGURATION, Bytes.wrap(config.toYaml().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static LogEntry renewal(ClusterConfig config) {
+        Epoch epoch = config.epoch();
+        Bytes renewal = Renewal.inForce(config).encode();
+        return new LogEntry.Cell(
+                RENEWED,
+                Bytes.wrap(ByteBuffer.allocate(2 * Long.BYTES + Digest.LENGTH + renewal.length())
+                        .putLong(epoch.number())
+                        .putLong(epoch.begin().value())
+                        .put(epoch.state().toArray())
+                        .put(renewal.unsafeBuffer())
+                        .array()));
+    }
+}

@@ -1,0 +1,275 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.UsigConfig;
+import dev.quorate.core.legacy.DraftFiles;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.wire.Drafts;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.usig.IssuedUi;
+import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigDurability;
+import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
+import dev.quorate.usig.UsigStateException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A replica's own USIG, for as long as the replica runs. It is open while the protocol is MinBFT and the replica has not lost its
+ * store. For one thread.
+ */
+final class OwnUsig implements AutoCloseable {
+    /** Confirming may cost a round trip to a device, so it is done for this many counters at once. */
+    private static final int CONFIRM_AT_ONCE = 64;
+
+    private final Platform platform;
+    private final Optional<Path> directory;
+    private final DurableState store;
+
+    /** Those of the current epoch; null before the first one with MinBFT. */
+    private UsigProvider provider;
+
+    private UsigContext context;
+
+    /** Null unless it is open. */
+    private Usig usig;
+
+    /** The counter up to which all certified messages are in the store. */
+    private long persisted;
+
+    OwnUsig(Platform platform, Optional<Path> directory, DurableState store) {
+        this.platform = platform;
+        this.directory = directory;
+        this.store = store;
+    }
+
+    /** Empty unless it is open. */
+    Optional<Usig> get() {
+        return Optional.ofNullable(usig);
+    }
+
+    /**
+     * Takes provider and settings from an epoch's configuration.
+     *
+     * @param earlier each replica's older USIGs whose messages can still be read
+     * @return the verifiers of all replicas
+     * @throws ConfigException if there is no such provider, or it does not take the settings
+     */
+    KnownUsigs configure(UsigConfig usigs, Function<ReplicaId, List<UsigIdentity>> earlier) throws IOException {
+        context = new UsigContext(
+                directory.orElseThrow(
+                        () -> new ConfigException(
+                                "minbft needs a USIG: set this replica's USIG directory with Replica.builder().usig(directory)")),
+                usigs.settings());
+        try {
+            provider = platform.usigProvider(usigs.provider());
+            return new KnownUsigs(provider, context, usigs, earlier, platform.log());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("usig: " + e.getMessage(), e);
+        }
+    }
+
+    // --- opening
+
+    /**
+     * Opens the USIG that is in the directory.
+     *
+     * @param known the last counter in the store
+     * @throws ConfigException if it keeps its counter in a log that is not synced
+     */
+    Usig open(Optional<KnownCounter> known) throws IOException {
+        close();
+        try {
+            usig = provider.open(context, known);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("usig: " + e.getMessage(), e);
+        } catch (UsigStateException e) {
+            if (e.reason() == UsigStateException.Reason.LOG_LOST) {
+                requireSyncedLog(); // With no synced log, it is not lost, just unread.
+            }
+            throw e;
+        }
+        if (usig.durability() == UsigDurability.LOG) {
+            requireSyncedLog();
+        }
+        persisted = usig.lastCounter();
+        return usig;
+    }
+
+    /** A counter that was given out and then forgotten would be given out again, to another message. */
+    private void requireSyncedLog() {
+        if (store.durability() != Durability.SYNC) {
+            throw new ConfigException(
+                    "the USIG in " + context.directory() + " keeps its counter in the replica's log, which"
+                            + " has to be synced for that, but the replica's durability is "
+                            + store.durability().name().toLowerCase(Locale.ROOT)
+                            + ": give it a storage(...) with durability sync, or make the USIGs again with counter: \"synced\" in"
+                            + " usigSettings");
+        }
+    }
+
+    /** Checks that a USIG that is going to be renewed has a place for its counter, and leaves it closed. */
+    void requireRenewable(Optional<KnownCounter> known) throws IOException {
+        try {
+            open(known);
+        } catch (UsigStateException e) {
+            platform.log().info("The USIG that is going to be renewed cannot be opened: {}", e.getMessage());
+        }
+        close();
+    }
+
+    /** Whether the open USIG is the one that the configuration has for this replica. */
+    boolean isThatOf(Membership membership) {
+        return usig != null && usig.identity().equals(expected(membership));
+    }
+
+    /** Whether the open USIG has begun a later generation than the configuration knows. */
+    boolean isLaterThanThatOf(Membership membership) {
+        UsigIdentity expected = expected(membership);
+        return usig.identity().provider().equals(expected.provider())
+                && usig.identity().epoch() > expected.epoch();
+    }
+
+    /** @throws ConfigException unless the open USIG is the one that the configuration has for this replica */
+    void requireThatOf(Membership membership) {
+        if (isLaterThanThatOf(membership)) {
+            throw new ConfigException("the USIG in " + context.directory() + " has begun generation "
+                    + usig.identity().epoch() + ", but the configuration knows " + membership.self()
+                    + " with generation " + expected(membership).epoch()
+                    + ". Start the replica with the current cluster.yaml. If that does not help, move its store away, and"
+                    + " it rejoins");
+        } else if (!isThatOf(membership)) {
+            throw new ConfigException(
+                    "the USIG in " + context.directory() + " is not the one that the configuration has for "
+                            + membership.self() + ": is it the directory of another replica, or of another cluster?");
+        }
+    }
+
+    private static UsigIdentity expected(Membership membership) {
+        return membership.config().usig().orElseThrow().identity(membership.self());
+    }
+
+    /** Notes in the store that the USIG's generation has begun. A counter in the log can only be opened again after that. */
+    void noteGeneration(Optional<KnownCounter> known) throws StoreException {
+        long generation = usig.identity().epoch();
+        if (known.filter(counter -> counter.epoch() == generation).isEmpty()) {
+            store.note(new KnownCounter(generation, 0));
+        }
+    }
+
+    // --- after a crash
+
+    /**
+     * The messages that the USIG has certified beyond {@code known}. The replica crashed before it stored them, but their drafts
+     * are there.
+     */
+    List<Bytes> completeDrafts(Optional<KnownCounter> known) throws IOException {
+        long stored = known.filter(counter -> counter.epoch() == usig.identity().epoch())
+                .map(KnownCounter::counter)
+                .orElse(0L);
+        if (usig.lastCounter() <= stored) {
+            return List.of();
+        }
+        List<IssuedUi> issued = usig.certificatesAfter(Math.max(stored, usig.lastConfirmed()));
+        Map<Digest, Optional<Bytes>> drafts = new TreeMap<>();
+        issued.forEach(each -> drafts.put(each.message(), Optional.empty()));
+        Consumer<Bytes> find =
+                record -> Drafts.digestOf(record).ifPresent(of -> drafts.replace(of, Optional.of(record)));
+        store.found().records().forEach(record -> find.accept(record.bytes()));
+        draftFiles().forEach(find);
+        List<Bytes> frames = issued.stream()
+                .flatMap(each -> drafts.get(each.message()).map(draft -> Drafts.complete(draft, each.ui())).stream())
+                .toList();
+        if (frames.size() < usig.lastCounter() - stored) {
+            platform.log()
+                    .warn(
+                            "The store lacks {} messages that the USIG has certified. Unless another replica has them all,"
+                                    + " nobody counts this replica's votes: then move its store away and restart it",
+                            usig.lastCounter() - stored - frames.size());
+        }
+        return frames;
+    }
+
+    /** The store has all messages from before the start. */
+    void onRecovered() throws IOException {
+        draftFiles().delete();
+        onPersisted();
+    }
+
+    private DraftFiles draftFiles() {
+        return platform.draftFiles(context.directory());
+    }
+
+    // --- while the replica runs
+
+    /** All messages that were certified so far are durable, so the USIG need not be able to give their UIs again. */
+    void onPersisted() throws IOException {
+        if (usig == null) {
+            return;
+        }
+        persisted = usig.lastCounter();
+        long unconfirmed = persisted - usig.lastConfirmed();
+        if (unconfirmed > 0 && (isInLog() || unconfirmed >= Math.min(CONFIRM_AT_ONCE, usig.maxUnconfirmed() / 2))) {
+            usig.confirm(persisted);
+        }
+    }
+
+    /** Records are about to be discarded. If the counter is the tail of the log, it must outlive them. */
+    void beforeDiscard() throws StoreException {
+        if (isInLog()) {
+            store.note(new KnownCounter(usig.identity().epoch(), persisted));
+        }
+    }
+
+    private boolean isInLog() {
+        return usig != null && usig.durability() == UsigDurability.LOG;
+    }
+
+    /**
+     * Begins a new generation, for a replica that rejoins.
+     *
+     * @param least the lowest permitted generation
+     */
+    UsigIdentity renew(long least) throws IOException {
+        close();
+        for (long generation = least; ; generation++) {
+            try {
+                KnownCounter start =
+                        new KnownCounter(provider.renew(context, generation).epoch(), 0);
+                store.note(start);
+                return open(Optional.of(start)).identity();
+            } catch (IllegalArgumentException e) {
+                // The USIG may have reached a later generation than this replica remembers.
+                if (generation >= least + KnownUsigs.LONGEST_STEP) {
+                    throw new IOException("the USIG does not begin a new generation: " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    /** Releases the USIG, if it is open. */
+    @Override
+    public void close() {
+        if (usig != null) {
+            try {
+                usig.close();
+            } catch (IOException | RuntimeException e) {
+                platform.log().warn("The USIG could not be closed", e);
+            }
+            usig = null;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.legacy.DraftFiles;
+import dev.quorate.usig.UsigProvider;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a {@link ReplicaLifecycle} finds around it, besides its store. Simulations and tests replace parts of it. */
+public interface Platform {
+    /** Providers from the class path, the real protocols, files and a log. */
+    Platform PRODUCTION = new Platform() {};
+
+    /** @throws IllegalArgumentException if there is none of that name */
+    default UsigProvider usigProvider(String name) {
+        return UsigProvider.named(name);
+    }
+
+    /** The state machines of a replica for one epoch. */
+    default ReplicaCore core(
+            ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
+        return ReplicaCore.create(config, identity, service, usig);
+    }
+
+    /** What an earlier release may have left beside a USIG. */
+    default DraftFiles draftFiles(Path usigDirectory) {
+        return DraftFiles.in(usigDirectory);
+    }
+
+    /** Where the lifecycle reports what it finds and does. */
+    default Logger log() {
+        return LoggerFactory.getLogger(ReplicaLifecycle.class);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType.Proof;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.wire.Drafts;
+import dev.quorate.core.wire.Envelope;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Pasts;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.UniqueIdentifier;
+import java.util.Optional;
+
+/** Reads the records of a replica's log in the epoch in which the replica is. The log may hold records of earlier epochs. */
+record RecordReader(Membership membership, MessageValidator validator) {
+    /**
+     * The message in a record. A draft is none yet. A record of an earlier epoch binds nobody, but what this replica's USIG has
+     * certified there still takes up its counter, and is read as a PAST.
+     *
+     * @throws StoreException if this replica cannot have written the record under this configuration
+     */
+    Optional<Verified<? extends Message>> read(Bytes record) throws StoreException {
+        if (Drafts.isDraft(record)) {
+            return Optional.empty();
+        } else if (isOfEarlierEpoch(record)) {
+            return ownPast(record);
+        }
+        Validation validation = validate(record);
+        if (validation instanceof Validation.Accepted accepted) {
+            return Optional.of(accepted.message());
+        }
+        throw new StoreException(
+                StoreException.Reason.FOREIGN,
+                "the store has a record that is not valid in this cluster: " + validation
+                        + ". Has the cluster's configuration been changed?");
+    }
+
+    /** The UI in a record, if this replica's USIG gave it. In an earlier epoch the replica may have had another id. */
+    Optional<UniqueIdentifier> ownUi(Bytes record) {
+        return isOfEarlierEpoch(record) ? ownPast(record).map(Verified::ui) : Envelope.uiOf(record, membership.self());
+    }
+
+    private boolean isOfEarlierEpoch(Bytes record) {
+        Epoch epoch = membership.config().epoch();
+        return !epoch.isFirst()
+                && Envelope.unverified(record)
+                        .filter(envelope -> Epoch.isBefore(envelope.membershipEpoch(), epoch.code()))
+                        .isPresent();
+    }
+
+    private Optional<Verified<? extends Message>> ownPast(Bytes record) {
+        ClusterConfig config = membership.config();
+        return Envelope.unverified(record)
+                .filter(envelope ->
+                        envelope.type().proof() == Proof.UI && config.usig().isPresent())
+                .map(envelope -> validate(
+                        Pasts.of(envelope, membership.self(), config.epoch().code())))
+                .filter(Validation.Accepted.class::isInstance)
+                .map(accepted -> ((Validation.Accepted) accepted).message());
+    }
+
+    private Validation validate(Bytes frame) {
+        return validator.validate(frame, new Peer.OfReplica(membership.self()));
+    }
+}

@@ -1,0 +1,333 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Identity;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.legacy.EarlierUsigs;
+import dev.quorate.core.minbft.MinBftRules;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.core.storage.Finding;
+import dev.quorate.core.storage.MemoryStore;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.storage.StoreOwner;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigDurability;
+import dev.quorate.usig.UsigIdentity;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * A replica from its start to its end: {@link #open}, any number of {@link #nextEpoch}, and {@link #close}. Production and the
+ * simulator both call it, and add only threads, channels and time.
+ *
+ * <p>The store, the USIG and the service live as long as the replica. Only the {@link ReplicaCore} belongs to an epoch.
+ *
+ * <p>For one thread at a time, except {@link #keep}. After an exception the replica must send nothing more.
+ */
+public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable {
+    /**
+     * What a driver runs in one epoch.
+     *
+     * @param identity the key that the replica has in it
+     */
+    public record Current(Membership membership, Identity identity, ReplicaCore core) {}
+
+    private final ReplicaSetup setup;
+    private final Platform platform;
+    private final Logger log;
+    private final DurableState store;
+    private final OwnUsig usig;
+    private final EarlierUsigs earlierUsigs;
+
+    private volatile Membership membership;
+
+    /** The verifiers of this epoch; empty in PBFT. */
+    private Optional<KnownUsigs> usigs = Optional.empty();
+
+    private Current current;
+
+    /** Null once it was taken, because it may hold whole states. */
+    private Event.Recovered firstEvent;
+
+    private ReplicaLifecycle(ReplicaSetup setup, Platform platform, DurableState store) {
+        this.setup = setup;
+        this.platform = platform;
+        this.log = platform.log();
+        this.store = store;
+        this.usig = new OwnUsig(platform, setup.usig(), store);
+        this.earlierUsigs = new EarlierUsigs(store.found().cells());
+    }
+
+    // --- open
+
+    /**
+     * Opens the store and the USIG, and finds out in which epoch the replica is, and what it remembers.
+     *
+     * @throws ConfigException if the setup does not fit the cluster
+     * @throws IOException if the store or the USIG cannot be opened; the message says what to do
+     */
+    public static ReplicaLifecycle open(ReplicaSetup setup, Platform platform) throws IOException {
+        ClusterConfig given = setup.cluster();
+        ReplicaId id = Identities.idOf(setup);
+        StoreOwner owner = new StoreOwner(
+                given.clusterId(), new ReplicaId(given.replica(id).number()));
+        DurableState store = setup.storage().isPresent()
+                ? new DurableState(setup.storage().get().open(owner), setup.bootstrap())
+                : new DurableState(MemoryStore.open(), true);
+        ReplicaLifecycle replica = new ReplicaLifecycle(setup, platform, store);
+        try {
+            replica.recover(given, id);
+            return replica;
+        } catch (IOException | RuntimeException e) {
+            replica.close();
+            throw e;
+        }
+    }
+
+    private void recover(ClusterConfig given, ReplicaId id) throws IOException {
+        // 1. Read and check. A replica that is refused here has changed nothing.
+        membership = EpochCells.read(store.found().cells(), earlierUsigs.applyTo(given), id);
+        Optional<KnownCounter> known = config().usig().isPresent() ? openUsig() : Optional.empty();
+        enter();
+
+        // 2. Write: the epoch, and what the USIG has certified and the log lacks.
+        store.begin(config());
+        List<Bytes> completed = List.of();
+        if (usig.get().isPresent()) {
+            usig.noteGeneration(known);
+            completed = usig.completeDrafts(known);
+        }
+        firstEvent = store.recover(new RecordReader(membership, current.core().validator()), completed);
+        if (usig.get().isPresent()) {
+            usig.onRecovered();
+        }
+        keepFile();
+        reportRecovery();
+    }
+
+    /** Opens the USIG where the store left off, or finds that the replica has to rejoin. Returns the last counter in the store. */
+    private Optional<KnownCounter> openUsig() throws IOException {
+        MessageValidator validator = new MessageValidator(config(), new MinBftRules(config()), configureUsigs());
+        Optional<KnownCounter> known = store.knownCounter(new RecordReader(membership, validator));
+        if (store.isAmnesic()) {
+            usig.requireRenewable(known);
+            return known;
+        }
+        Usig own = usig.open(known);
+        boolean isLost = own.durability() == UsigDurability.VOLATILE && usig.isLaterThanThatOf(membership);
+        if (!isLost) {
+            earlierUsigs.addOwn(config(), membership.self(), own.identity(), known);
+            membership = membership.in(earlierUsigs.applyTo(config()));
+            usig.requireThatOf(membership);
+        }
+        if (isLost || (store.isFirstStart() && own.lastCounter() > 0)) {
+            store.distrust();
+            usig.close();
+        }
+        return known;
+    }
+
+    private void reportRecovery() {
+        ReplicaId self = membership.self();
+        for (Finding finding : store.found().findings()) {
+            log.atLevel(finding.category() == Finding.Category.CUT ? Level.INFO : Level.WARN)
+                    .log("{}, store: {}", self, finding);
+        }
+        if (store.isAmnesic()) {
+            log.warn(
+                    "{} does not remember what it sent before ({}), and may contradict it: it only listens, and counts"
+                            + " among the f = {} faulty replicas, until it has rejoined",
+                    self,
+                    whyAmnesic(store.found().condition()),
+                    config().f());
+        } else if (!store.isFirstStart()) {
+            log.info(
+                    "{} recovered from its store: {} records, and {}",
+                    self,
+                    firstEvent.records().size(),
+                    firstEvent.state().isPresent() ? "the state at " + firstEvent.at() : "no state");
+        }
+    }
+
+    private String whyAmnesic(Condition condition) {
+        return switch (condition) {
+            case FRESH ->
+                setup.bootstrap() || setup.storage().isEmpty()
+                        ? "its store is empty, but its USIG was used before"
+                        : "its store is empty; if it never ran before, start it with bootstrap";
+            case INTACT -> "the counter of its USIG was lost";
+            case LOST, REJOINING -> "stored votes were lost";
+        };
+    }
+
+    // --- next epoch
+
+    /**
+     * Leaves the epoch that has ended, and enters the next one. The last core must not be used any more.
+     *
+     * @return false if the replica is no member of the next epoch
+     * @throws ConfigException if it lacks the key or the USIG that it has there
+     */
+    public boolean nextEpoch(Effect.EndEpoch end) throws IOException {
+        membership = membership.after(end.handover());
+        if (membership.removed()) {
+            // The store stays in the last epoch. If the replica is started again, it tells the others once more.
+            log.info("{} is no longer a member of the cluster, and stops", membership.self());
+            return false;
+        }
+        store.endEpoch(end, config()); // Durable before anything is sent.
+        switchUsig();
+        enter();
+        firstEvent = end.memory();
+        keepFile();
+        log.info(
+                "Replica {} entered {} with id {}",
+                config().replica(membership.self()).number(),
+                config().epoch(),
+                membership.self().value());
+        return true;
+    }
+
+    /** A USIG goes on across epochs, unless the configuration names another one. */
+    private void switchUsig() throws IOException {
+        if (config().usig().isEmpty() || store.isAmnesic()) {
+            usig.close(); // A replica that still rejoins needs another generation for its next REJOIN.
+        } else if (!usig.isThatOf(membership)) {
+            configureUsigs();
+            usig.open(Optional.empty());
+            usig.requireThatOf(membership);
+            usig.noteGeneration(Optional.empty());
+        }
+    }
+
+    // --- what both have in common
+
+    /** Makes the core of the current epoch. */
+    private void enter() throws IOException {
+        usigs = config().usig().isPresent() ? Optional.of(configureUsigs()) : Optional.empty();
+        Identity identity = Identities.in(membership, setup);
+        ReplicaCore core =
+                platform.core(config(), identity, setup.service(), usigs.map(all -> new ReplicaUsig(usig.get(), all)));
+        if (current != null) {
+            core = core.with(current.core().service()); // The service stays, with the state that it has.
+            core.service().use(config().limits());
+        }
+        current = new Current(membership, identity, core);
+    }
+
+    private KnownUsigs configureUsigs() throws IOException {
+        return usig.configure(config().usig().orElseThrow(), replica -> earlierUsigs.of(replica, config().epoch()));
+    }
+
+    /** A failed write is not fatal: the store has the configuration, too. */
+    private void keepFile() {
+        try {
+            setup.files().keep(config());
+        } catch (RuntimeException e) {
+            log.warn(
+                    "The configuration of {} cannot be written to its file: {}. The replica goes on, since its store has"
+                            + " it, too",
+                    config().epoch(),
+                    e.getMessage());
+        }
+    }
+
+    private ClusterConfig config() {
+        return membership.config();
+    }
+
+    // --- within an epoch
+
+    /** On any thread. For a replica that was removed, it has the configuration that removed it. */
+    public Membership membership() {
+        return membership;
+    }
+
+    /** The epoch that the replica has entered last. */
+    public Current current() {
+        return current;
+    }
+
+    /** The first event for the protocol of that epoch. It can be taken once. */
+    public Event.Recovered takeFirstEvent() {
+        Event.Recovered first = Objects.requireNonNull(firstEvent, "taken already");
+        firstEvent = null;
+        return first;
+    }
+
+    /** What the store promises; empty if the replica was given none. */
+    public Optional<Durability> durability() {
+        return setup.storage().map(given -> store.durability());
+    }
+
+    /** The store's condition when it was opened. */
+    public Condition condition() {
+        return store.found().condition();
+    }
+
+    /** What was wrong with the store when it was opened. */
+    public List<Finding> findings() {
+        return store.found().findings();
+    }
+
+    @Override
+    public void persist(List<Effect.Persist> records) throws IOException {
+        store.persist(records);
+        usig.onPersisted();
+    }
+
+    @Override
+    public void discard(Effect.Discard discard) throws IOException {
+        usig.beforeDiscard();
+        store.discardBelow(discard.stable());
+    }
+
+    /** Returns when a state is durable. For one other thread at a time. */
+    public void keep(SequenceNumber at, StateImage image) throws StoreException {
+        store.keep(at, image);
+    }
+
+    /** Begins a generation of the USIG, which the others trust once they have executed this replica's REJOIN. */
+    public Event.UsigRenewed renew(Effect.RenewUsig renewal) throws IOException {
+        UsigIdentity renewed = usig.renew(renewal.epoch());
+        if (!usigs.orElseThrow().mayRejoinWith(membership.self(), renewed)) {
+            log.warn(
+                    "{} cannot rejoin by itself, because its USIG was lost or renewed too often. An administrator has to"
+                            + " name the new one in a change of the configuration",
+                    membership.self());
+        }
+        return new Event.UsigRenewed(renewed);
+    }
+
+    // --- close
+
+    /** Releases the USIG and the store. No thread may use them any more. Idempotent. */
+    @Override
+    public void close() {
+        // An interrupt would close the files while they are being written.
+        boolean interrupted = Thread.interrupted();
+        try {
+            usig.close();
+            store.close();
+        } catch (StoreException e) {
+            log.warn("The store could not be closed cleanly: {}", e.getMessage());
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,323 @@
+package dev.quorate.core.runtime;
+
+import static dev.quorate.core.runtime.RealUsigs.accepts;
+import static dev.quorate.core.runtime.RealUsigs.certify;
+import static dev.quorate.core.runtime.RealUsigs.drafts;
+import static dev.quorate.core.runtime.RealUsigs.persist;
+import static dev.quorate.core.runtime.RealUsigs.recovered;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.UsigConfig;
+import dev.quorate.core.message.MinPast;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.LogEntry;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigStateException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Store and USIG fit together after every start: no counter is used twice, and none is left without its message. */
+class OwnUsigTest {
+    @TempDir
+    private Path directory;
+
+    // --- a counter that survives crashes
+
+    @Test
+    void c2WhatWasCertifiedAndNotStoredIsMadeOfItsDraft() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        List<Bytes> sent = new ArrayList<>();
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(replica.current().core().sealer().needsDrafts()).isTrue();
+            persist(replica, 0, drafts(replica, 1, 4));
+            sent.addAll(certify(replica, 1, 1));
+            persist(replica, 0, sent);
+            sent.addAll(certify(replica, 2, 3));
+        }
+
+        for (int restart = 0; restart < 2; restart++) {
+            try (ReplicaLifecycle replica = cluster.open()) {
+                assertThat(recovered(replica))
+                        .as("the fourth draft has no UI, and is no message")
+                        .isEqualTo(sent);
+            }
+        }
+    }
+
+    @Test
+    void soItIsWhenTheReplicaStartsInALaterEpoch() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 0, drafts(replica, 1, 3));
+            persist(replica, 0, certify(replica, 1, 2));
+            certify(replica, 3, 3);
+        }
+        cluster.rejoined(1, cluster.renew(1, 1), false);
+
+        for (int restart = 0; restart < 2; restart++) {
+            try (ReplicaLifecycle replica = cluster.open()) {
+                assertThat(replica.takeFirstEvent().records())
+                        .allMatch(record -> record.message() instanceof MinPast)
+                        .extracting(record -> record.ui().counter())
+                        .containsExactly(1L, 2L, 3L);
+            }
+        }
+    }
+
+    @Test
+    void whatIsStoredIsConfirmedSoTheUsigNeverFillsUp() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            int view = 0;
+            while (replica.current().core().sealer().canCertify()) {
+                view++;
+                certify(replica, view, view);
+            }
+            persist(replica, 0, List.of());
+
+            assertThat(replica.current().core().sealer().canCertify()).isTrue();
+        }
+    }
+
+    @Test
+    void u4ACounterThatIsBehindTheLogWasRolledBack() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        cluster.append(new LogEntry.Cell(
+                "usig", Bytes.wrap(ByteBuffer.allocate(16).putLong(0).putLong(7).array())));
+
+        assertThatThrownBy(cluster::open)
+                .isInstanceOfSatisfying(
+                        UsigStateException.class,
+                        e -> assertThat(e.reason()).isEqualTo(UsigStateException.Reason.ROLLED_BACK));
+    }
+
+    /** The operator has said bootstrap, although the disk was lost. */
+    @Test
+    void aUsedCounterBesideAnEmptyStoreIsNoFirstStart() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        try (ReplicaLifecycle replica = cluster.open(Optional.empty(), true)) {
+            assertThat(replica.takeFirstEvent().first()).isTrue();
+            certify(replica, 1, 1);
+        }
+
+        for (int restart = 0; restart < 2; restart++) {
+            try (ReplicaLifecycle replica = cluster.open()) {
+                assertThat(replica.takeFirstEvent().amnesic()).isTrue();
+            }
+        }
+    }
+
+    // --- a counter in the log
+
+    @Test
+    void aCounterInTheLogGoesOnWhereTheLogEnds() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log");
+        for (int run = 0; run < 3; run++) {
+            try (ReplicaLifecycle replica = cluster.open()) {
+                assertThat(replica.current().core().sealer().needsDrafts()).isFalse();
+                persist(replica, run, certify(replica, 2 * run + 1, 2 * run + 2));
+            }
+        }
+    }
+
+    @Test
+    void aCounterInTheLogGoesOnThereAlsoWithANewerConfiguration() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 1, certify(replica, 1, 3));
+        }
+        cluster.rejoined(1, cluster.renew(1, 1), false);
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            certify(replica, 4, 4);
+        }
+    }
+
+    @Test
+    void d5AnIdentifierThatWasNotKeptNeverExisted() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log");
+        for (int run = 0; run < 2; run++) {
+            try (ReplicaLifecycle replica = cluster.open()) {
+                certify(replica, 1, 1);
+            }
+        }
+    }
+
+    @Test
+    void theCounterOutlivesTheRecordsThatShowedItButOnlyThose() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 1, certify(replica, 1, 3));
+            certify(replica, 4, 4);
+            replica.discard(new Effect.Discard(new SequenceNumber(2)));
+        }
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(recovered(replica)).isEmpty();
+            certify(replica, 4, 4);
+        }
+    }
+
+    @Test
+    void d7ACounterWhoseLogIsGoneIsNotTakenForANewOne() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 1, certify(replica, 1, 3));
+        }
+
+        assertThatThrownBy(() -> cluster.open(Optional.of(FileStore.in(directory.resolve("another"))), true))
+                .isInstanceOfSatisfying(
+                        UsigStateException.class,
+                        e -> assertThat(e.reason()).isEqualTo(UsigStateException.Reason.LOG_LOST));
+    }
+
+    @Test
+    void aCounterInALogThatIsNotSyncedIsRefusedAndNothingIsForgotten() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log");
+        assertThatThrownBy(() -> cluster.open(Optional.empty(), true))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("storage(...)");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 1, certify(replica, 1, 1));
+        }
+
+        for (Durability other : List.of(Durability.ASYNC, Durability.MEMORY)) {
+            assertThatThrownBy(() -> cluster.open(Optional.of(FileStore.in(directory.resolve("store"), other)), true))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContainingAll("synced", other.name().toLowerCase(Locale.ROOT));
+        }
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(replica.condition()).isEqualTo(Condition.INTACT);
+            certify(replica, 2, 2);
+        }
+    }
+
+    // --- generations
+
+    @Test
+    void aVolatileCounterIsLostWithEveryStop() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "volatile");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 1, certify(replica, 1, 3));
+        }
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            Event.Recovered first = replica.takeFirstEvent();
+            assertThat(first.amnesic()).isTrue();
+            assertThat(first.records()).isEmpty();
+        }
+    }
+
+    @Test
+    void aReplicaMayHaveToRejoinManyTimes() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        cluster.renew(0, 100); // Without its store, the replica does not know of that.
+
+        try (ReplicaLifecycle replica = cluster.open(Optional.of(cluster.store()), false)) {
+            assertThat(replica.renew(new Effect.RenewUsig(1)).identity().epoch())
+                    .isEqualTo(101);
+        }
+    }
+
+    /** The epoch may end for another replica, while this one has made a USIG to rejoin with. */
+    @ParameterizedTest
+    @ValueSource(strings = {"synced", "log"})
+    void aNewUsigThatTheNextEpochDoesNotKnowIsRenewedAgain(String counter) throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, counter);
+        try (ReplicaLifecycle replica = cluster.open(Optional.of(cluster.store()), false)) {
+            assertThat(replica.renew(new Effect.RenewUsig(1)).identity().epoch())
+                    .isEqualTo(1);
+            replica.nextEpoch(cluster.rejoined(1, cluster.renew(1, 1), true));
+            UsigIdentity next = replica.renew(new Effect.RenewUsig(1)).identity();
+            assertThat(next.epoch()).isEqualTo(2);
+            replica.nextEpoch(cluster.rejoined(0, next, false));
+            persist(replica, 500, certify(replica, 1, 3));
+        }
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            certify(replica, 4, 4);
+        }
+    }
+
+    @Test
+    void inTheNextEpochTheUsigsOfItsConfigurationCount() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        ClusterConfig first = cluster.config;
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(accepts(replica, cluster.sentBy(1, first))).isTrue();
+            Effect.EndEpoch end = cluster.rejoined(2, cluster.renew(2, 1), false);
+            assertThat(accepts(replica, cluster.sentBy(2, first))).isFalse();
+
+            replica.nextEpoch(end);
+
+            assertThat(accepts(replica, cluster.sentBy(2, cluster.config))).isTrue();
+            cluster.renew(2, 2);
+            assertThat(accepts(replica, cluster.sentBy(2, cluster.config))).isFalse();
+        }
+    }
+
+    /** Otherwise one faulty replica could stop all others by rejoining. */
+    @Test
+    void aUsigThatIsNotValidCountsNowhereAndStopsNobody() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            cluster.renew(1, 1);
+            UsigIdentity invalid = new UsigIdentity("ed25519", 1, Bytes.wrap(new byte[1]), Bytes.EMPTY);
+
+            replica.nextEpoch(cluster.rejoined(1, invalid, false));
+
+            assertThat(accepts(replica, cluster.sentBy(1, cluster.config))).isFalse();
+            certify(replica, 1, 3);
+        }
+    }
+
+    @Test
+    void whatDoesNotFitIsRefusedAndTheUsigIsFreeAgain() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        ClusterConfig right = cluster.config;
+        List<UsigIdentity> made = right.usig().orElseThrow().identities();
+        assertThatThrownBy(() -> cluster.openWithUsigOf(1))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll(cluster.usigDirectory(1).toString(), "replica 0");
+
+        cluster.config = right.withUsigs(new UsigConfig(
+                "other",
+                Map.of(),
+                made.stream()
+                        .map(usig -> new UsigIdentity("other", 0, usig.key(), usig.attestation()))
+                        .toList()));
+        assertThatThrownBy(cluster::open)
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("'other'", "ed25519", "hmac");
+
+        cluster.config = right.withUsigs(new UsigConfig("ed25519", Map.of("x", "y"), made));
+        assertThatThrownBy(cluster::open)
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("usig", "'x'", "counter");
+
+        cluster.config = right;
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(replica.takeFirstEvent().first()).isTrue();
+            certify(replica, 1, 1);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quorate.simulator.node;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
+import dev.quorate.core.ReplicaFiles;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.legacy.DraftFiles;
+import dev.quorate.core.runtime.Platform;
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.runtime.ReplicaSetup;
+import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.core.wire.UiVerifier;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.usig.UsigProvider;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
+
+/** What production's lifecycle finds on one simulated machine: simulated counters and keys, and neither files nor a log. */
+record SimPlatform(World world, SimReplica replica) implements Platform, ReplicaFiles {
+    /** What the replica is started with. */
+    ReplicaSetup setup(ClusterConfig given, StoreProvider store, boolean bootstrap) {
+        return new ReplicaSetup(
+                given,
+                firstKey(),
+                world.newService(),
+                ReplicaObserver.NONE,
+                Optional.empty(),
+                Optional.of(Path.of("usig-" + replica.id().value())),
+                Optional.of(store),
+                bootstrap,
+                this);
+    }
+
+    private Identity firstKey() {
+        return world.members().replicas().get(replica.id().value());
+    }
+
+    @Override
+    public List<Identity> nextIdentities() {
+        return world.cores().laterKeys(firstKey());
+    }
+
+    @Override
+    public UsigProvider usigProvider(String name) {
+        return world.usigs()
+                .providerAt(
+                        replica.id(),
+                        message -> replica.show(new Observation.Counted(world.now(), replica.id(), message)));
+    }
+
+    @Override
+    public ReplicaCore core(
+            ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
+        return world.cores()
+                .replica(config, identity, service, usig.orElse(new ReplicaUsig(Optional.empty(), UiVerifier.NONE)));
+    }
+
+    @Override
+    public DraftFiles draftFiles(Path usigDirectory) {
+        return DraftFiles.NONE;
+    }
+
+    @Override
+    public Logger log() {
+        return NOPLogger.NOP_LOGGER;
+    }
+}

@@ -1,0 +1,139 @@
+package dev.quorate.transport.driver;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.runtime.Membership;
+import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.transport.channel.TransportLimits;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the protocol of one epoch to the replica's threads and channels. It has queues and timers of its own, so nothing that
+ * was meant for one epoch reaches the protocol of the next. Thread-safe.
+ */
+final class EpochRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(EpochRuntime.class);
+    private static final long STATUS_TIMEOUT_MILLIS = 1000;
+
+    private final ReplicaLifecycle lifecycle;
+    private final ReplicaLifecycle.Current current;
+    private final ReplicaLoop loop;
+    private final ResultFlow results;
+    private final ReplicaNetwork network;
+    private final EffectApplier applier;
+
+    /** For the replica thread. */
+    private Optional<Effect.EndEpoch> end = Optional.empty();
+
+    /** @param failed stops the replica */
+    EpochRuntime(
+            ReplicaLifecycle lifecycle,
+            TransportLimits limits,
+            ReplicaChannels channels,
+            WorkerPool workers,
+            ServiceThread service,
+            ReplicaReports reports,
+            BiConsumer<String, Throwable> failed) {
+        this.lifecycle = lifecycle;
+        current = lifecycle.current();
+        TimerQueue timers = new TimerQueue();
+        loop = new ReplicaLoop(current.core(), timers, reports.observer());
+        results = new ResultFlow(work -> loop.post(work, true));
+        network = new ReplicaNetwork(current, lifecycle.durability(), limits, channels, loop, workers, reports);
+        reports.countSignatures(current.core().validator());
+        service.dropWaiting();
+        applier = new EffectApplier(
+                current.core().id(), lifecycle, network, timers, reports.observer(), new EffectApplier.Handler() {
+                    @Override
+                    public void forService(Effect.ForService work) {
+                        service.carryOut(work, results);
+                    }
+
+                    @Override
+                    public void report(Notice notice) {
+                        reports.notices().accept(notice);
+                    }
+
+                    @Override
+                    public void happened(Event event) {
+                        loop.post(new Work.Happened(event), true);
+                    }
+
+                    @Override
+                    public Event.UsigRenewed renew(Effect.RenewUsig renewal) throws IOException {
+                        return lifecycle.renew(renewal);
+                    }
+
+                    @Override
+                    public void ended(Effect.EndEpoch how) {
+                        end = Optional.of(how);
+                        network.endEpoch();
+                        loop.stop();
+                    }
+
+                    @Override
+                    public void failed(IOException cause) {
+                        failed.accept("its store or its USIG has failed", cause);
+                    }
+                });
+    }
+
+    Membership membership() {
+        return current.membership();
+    }
+
+    /**
+     * Listens, and dials the other replicas. What arrives waits for {@link #run}.
+     *
+     * @throws IOException if the replica cannot listen at its address
+     */
+    void connect() throws IOException {
+        ClusterConfig config = membership().config();
+        ClusterConfig.ReplicaInfo self = config.replica(membership().self());
+        network.start(config);
+        LOG.info(
+                "{} runs: {} with n = {} and f = {}, at {}:{}",
+                self.id(),
+                config.protocol().configName(),
+                config.n(),
+                config.f(),
+                self.host(),
+                self.port());
+    }
+
+    /**
+     * Runs the protocol on the calling thread.
+     *
+     * @return how the epoch ended; empty if the replica was stopped before
+     * @throws HaltException if the protocol finds its own state wrong
+     */
+    Optional<Effect.EndEpoch> run() {
+        try {
+            loop.run(lifecycle::takeFirstEvent, applier, network);
+            return end;
+        } finally {
+            results.end();
+        }
+    }
+
+    /** Has {@link #run} return soon. */
+    void stop() {
+        loop.stop();
+    }
+
+    /** Closes the connections, unless they are kept for the next epoch. */
+    void disconnect() {
+        network.close();
+    }
+
+    ReplicaStatus status() {
+        return network.describe(loop.status(STATUS_TIMEOUT_MILLIS));
+    }
+}

@@ -1,0 +1,231 @@
+package dev.quorate.transport.driver;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.runtime.Platform;
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.runtime.ReplicaSetup;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.transport.channel.TransportLimits;
+import dev.quorate.transport.metrics.ReplicaMetrics;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A replica in production: the threads and channels around a {@link ReplicaLifecycle}. They live as long as the replica, and so
+ * do its reports. The replica thread runs one {@link EpochRuntime} after the other. Thread-safe.
+ */
+public final class NettyReplica implements Replica {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyReplica.class);
+    private static final long STOP_TIMEOUT_MILLIS = 5000;
+
+    private final ReplicaLifecycle lifecycle;
+    private final Function<ClusterConfig, TransportLimits> limits;
+    private final ReplicaReports reports;
+    private final ReplicaChannels channels;
+    private final WorkerPool workers;
+    private final ServiceThread service;
+    private final Thread thread;
+
+    private volatile EpochRuntime epoch;
+    private volatile boolean stopping;
+    private volatile boolean running = true;
+    private volatile boolean removed;
+
+    private final AtomicBoolean releasing = new AtomicBoolean();
+    private final CountDownLatch released = new CountDownLatch(1);
+
+    private NettyReplica(
+            ReplicaSetup setup, ReplicaLifecycle lifecycle, Function<ClusterConfig, TransportLimits> limits) {
+        ReplicaCore core = lifecycle.current().core();
+        String name = "quorate-replica-" + core.id().value();
+        this.lifecycle = lifecycle;
+        this.limits = limits;
+        reports = new ReplicaReports(setup, lifecycle.current().membership());
+        channels = new ReplicaChannels(name);
+        workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors());
+        service = new ServiceThread(
+                name + "-service",
+                core.service(),
+                lifecycle::keep,
+                failure -> fail("the service cannot go on", failure));
+        thread = new Thread(this::run, name);
+        thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
+    }
+
+    /** See {@link Replica.Builder#start()}. */
+    public static NettyReplica start(
+            ReplicaSetup setup, Platform platform, Function<ClusterConfig, TransportLimits> limits) throws IOException {
+        NettyReplica replica = new NettyReplica(setup, ReplicaLifecycle.open(setup, platform), limits);
+        try {
+            replica.beginEpoch();
+        } catch (IOException | RuntimeException e) {
+            replica.release();
+            throw e;
+        }
+        replica.reports.start();
+        replica.service.start();
+        replica.thread.start();
+        return replica;
+    }
+
+    private void beginEpoch() throws IOException {
+        ClusterConfig config = lifecycle.current().membership().config();
+        epoch = new EpochRuntime(lifecycle, limits.apply(config), channels, workers, service, reports, this::fail);
+        if (stopping) {
+            epoch.stop(); // Whoever stopped the replica meanwhile has seen the epoch before.
+        }
+        epoch.connect();
+    }
+
+    // --- the replica thread
+
+    private void run() {
+        try {
+            for (Optional<Effect.EndEpoch> end = epoch.run(); end.isPresent() && !stopping; end = epoch.run()) {
+                if (!lifecycle.nextEpoch(end.get())) {
+                    release();
+                    removed = true;
+                    return;
+                }
+                reports.enter(lifecycle.membership());
+                beginEpoch();
+            }
+        } catch (HaltException e) {
+            LOG.error("{} stops, since its state is wrong: {}", id(), e.getMessage());
+        } catch (IOException | ConfigException e) {
+            LOG.error("{} cannot enter the next epoch: {}. Correct that, and restart it", id(), e.getMessage());
+        } catch (Throwable e) {
+            // A stopped replica is safe; one that goes on after a step that was cut short may not be.
+            LOG.error("{} stops after an unexpected failure", id(), e);
+        } finally {
+            running = false;
+            service.stop();
+            disconnect(); // No peer must mistake this replica for a live one.
+            reports.observer().stopped(id());
+        }
+    }
+
+    /** Stops the replica because of a failure. On any thread. */
+    private void fail(String what, Throwable cause) {
+        if (cause instanceof StoreException) {
+            LOG.error("{} stops: {}", id(), cause.getMessage());
+        } else {
+            LOG.error("{} stops: {}", id(), what, cause);
+        }
+        stop();
+    }
+
+    private void stop() {
+        stopping = true;
+        epoch.stop();
+    }
+
+    private void disconnect() {
+        if (epoch != null) {
+            epoch.disconnect();
+        }
+        channels.disconnect();
+    }
+
+    // --- for the application
+
+    @Override
+    public ReplicaId id() {
+        return epoch.membership().self();
+    }
+
+    @Override
+    public ClusterConfig cluster() {
+        return lifecycle.membership().config();
+    }
+
+    @Override
+    public ReplicaStatus status() {
+        return epoch.status();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running && !stopping;
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return removed;
+    }
+
+    /** What has been counted since the replica started. */
+    public ReplicaMetrics metrics() {
+        return reports.metrics();
+    }
+
+    @Override
+    public void close() {
+        stop();
+        release();
+        reports.awaitListener(STOP_TIMEOUT_MILLIS);
+    }
+
+    // --- the end
+
+    /** Ends the threads, and releases everything. Waits a bounded time, also if another thread is doing that. */
+    private void release() {
+        boolean isFirst = releasing.compareAndSet(false, true);
+        boolean interrupted = false;
+        while (released.getCount() > 0) {
+            try {
+                if (isFirst) {
+                    releaseAll();
+                    released.countDown();
+                } else if (thread == Thread.currentThread()
+                        || !released.await(4 * STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
+                    break;
+                }
+            } catch (InterruptedException e) {
+                interrupted = true; // Try again: anything left open now could never be closed.
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Safe to call again. */
+    private void releaseAll() throws InterruptedException {
+        boolean replicaEnded = joinReplicaThread();
+        service.stop();
+        boolean serviceEnded = service.join(STOP_TIMEOUT_MILLIS);
+        if (service.leaveStore(STOP_TIMEOUT_MILLIS) && replicaEnded) {
+            // Otherwise a thread still uses the store or the USIG, and they stay locked as long as this process runs.
+            lifecycle.close();
+        }
+        disconnect();
+        workers.close(STOP_TIMEOUT_MILLIS);
+        ReplicaId id = lifecycle.membership().self();
+        if (channels.close() && replicaEnded && serviceEnded) {
+            LOG.info("{} has been closed", id);
+        } else {
+            LOG.warn("{} has been closed, but one of its threads does not end: see whether its service hangs", id);
+        }
+    }
+
+    private boolean joinReplicaThread() throws InterruptedException {
+        if (thread == Thread.currentThread()) {
+            return true;
+        }
+        thread.join(STOP_TIMEOUT_MILLIS);
+        return !thread.isAlive();
+    }
+}
