@@ -8,7 +8,7 @@ import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.RuntimeProvider;
 import dev.quorate.transport.channel.TransportLimits;
-import dev.quorate.transport.driver.ClientRuntime;
+import dev.quorate.transport.client.ClientRuntime;
 import dev.quorate.transport.driver.NettyReplica;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.transport.thread.TimerQueue;
 import java.io.IOException;
 import java.util.List;
 

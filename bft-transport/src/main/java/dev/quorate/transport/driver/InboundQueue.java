@@ -16,6 +16,7 @@ import dev.quorate.transport.channel.Connection;
 import dev.quorate.transport.channel.Receiver;
 import dev.quorate.transport.channel.Rejections;
 import dev.quorate.transport.channel.TransportLimits.ChannelLimits;
+import dev.quorate.transport.thread.WorkerPool;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;

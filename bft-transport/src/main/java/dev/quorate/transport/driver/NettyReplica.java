@@ -13,6 +13,8 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.metrics.ReplicaMetrics;
+import dev.quorate.transport.report.ReplicaReports;
+import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

@@ -10,6 +10,8 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.transport.thread.TimerQueue;
+import dev.quorate.transport.thread.Waiter;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,6 +24,8 @@ import dev.quorate.transport.channel.Room;
 import dev.quorate.transport.channel.SpareFiles;
 import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.channel.TransportLimits;
+import dev.quorate.transport.report.ReplicaReports;
+import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

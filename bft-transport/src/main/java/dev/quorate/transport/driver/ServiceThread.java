@@ -6,6 +6,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
+import dev.quorate.transport.thread.Waiter;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;

@@ -1,5 +1,5 @@
 /**
- * The threads around a replica's and a client's state machine. Internal to the runtime: applications have no use for
+ * The threads around a replica's state machine. Internal to the runtime: applications have no use for
  * it.
  *
  * <p>A replica has these threads: event loops, which read and write channels; workers, which validate what arrived; the

@@ -27,6 +27,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.Connection;
+import dev.quorate.transport.thread.TimerQueue;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.time.Duration;

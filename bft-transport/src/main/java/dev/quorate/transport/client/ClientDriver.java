@@ -1,0 +1,426 @@
+package dev.quorate.transport.client;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SignedChange;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Inspect;
+import dev.quorate.core.message.Inspection;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.transport.channel.Connection;
+import dev.quorate.transport.channel.Dialers;
+import dev.quorate.transport.channel.Receiver;
+import dev.quorate.transport.channel.Rejections;
+import dev.quorate.transport.report.FaultyPeers;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives the state machine of one client. Everything happens on the client's event loop.
+ *
+ * <p>Whenever a connection opens, all outstanding requests are sent over it, wherever they were sent before: a replica
+ * that was not connected may have lost the request, and it may have executed it and found nobody to answer to. So the
+ * first request of a new client does not wait for a retransmission.
+ */
+final class ClientDriver {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientDriver.class);
+    private static final long ASK_AGAIN_MILLIS = 100;
+
+    private final EventLoop loop;
+    private ClientCore core;
+    private final Rejections rejections;
+    private final Inspections inspections;
+    private final FaultyPeers faulty = new FaultyPeers(System::nanoTime);
+
+    private final Map<ReplicaId, Connection> connections = new TreeMap<>();
+    private final Map<Long, CompletableFuture<byte[]>> invocations = new HashMap<>();
+    /** Invocations that start in a moment. */
+    private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
+    /** Connections with unflushed frames. */
+    private final Set<Connection> unflushed = new LinkedHashSet<>();
+    /** Requests under way, by number. As many as a session may have. */
+    private final Map<Long, Verified<Request>> underWay = new TreeMap<>();
+
+    private final Map<ClientTimer, Future<?>> timers = new HashMap<>();
+    private final AwaitedChanges changes = new AwaitedChanges();
+
+    private Future<?> asking;
+    private volatile Dialers dialers = Dialers.NONE;
+    /** The configuration in force, as far as this client knows. */
+    private volatile ClusterConfig cluster;
+    /** The limits with which the client was started. */
+    private Limits patience;
+
+    private ClientSides sides;
+    private long lastTicket;
+    /** The failure that callers get once the client is closed; empty while it is open. */
+    private Optional<InvocationException> closed = Optional.empty();
+
+    ClientDriver(EventLoop loop, ClientCore core, Rejections rejections) {
+        this.loop = loop;
+        this.core = core;
+        this.rejections = rejections;
+        this.inspections = new Inspections(loop, core);
+    }
+
+    /** Connects to the replicas, until the client is closed. On any thread, once. */
+    void start(ClusterConfig config, ClientSides makes) {
+        sides = makes;
+        cluster = config;
+        patience = config.limits();
+        dialers = makes.dialers(config, Dialers.NONE);
+    }
+
+    /** The configuration that the client is in. On any thread, once it has been started. */
+    ClusterConfig cluster() {
+        return cluster;
+    }
+
+    /** Has the replicas change their configuration; {@code inForce} completes when they have. */
+    void change(SignedChange change, CompletableFuture<ClusterConfig> inForce) {
+        CompletableFuture<byte[]> accepted = new CompletableFuture<>();
+        CompletableFuture<byte[]> unused = accepted.whenComplete((done, failure) -> {
+            if (failure != null) {
+                inForce.completeExceptionally(failure);
+            }
+        });
+        changes.add(change, inForce);
+        start(accepted, ticket -> handleNext(new ClientEvent.Invoke(ticket, change.encode(), true)));
+        guard(this::askForEpoch);
+    }
+
+    /** A replica in a later epoch answers it with this epoch's HANDOVER. */
+    private Verified<Inspect> anyQuestion() {
+        return core.sealer().seal(new Inspect(core.id(), 0));
+    }
+
+    /** Polls all replicas while a change is awaited. */
+    private void askForEpoch() {
+        cancel(asking);
+        if (closed.isEmpty() && changes.areAwaited(patience.period(Limit.CLIENT_TIMEOUT))) {
+            Verified<Inspect> question = anyQuestion();
+            connections.values().forEach(connection -> send(connection, question));
+            asking = loop.schedule(() -> guard(this::askForEpoch), ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** The client's epoch has ended: its session continues in the next one. */
+    private void follow(Handover handover) {
+        NextEpoch next = sides.nextEpoch(cluster, handover, patience);
+        cluster = next.cluster();
+        changes.began(handover.configuration(), cluster);
+        ClientCore fresh;
+        try {
+            fresh = sides.core(next);
+        } catch (ConfigException e) {
+            LOG.warn("{} closes: the cluster does not admit its key any more: {}", core.id(), e.getMessage());
+            close(Failures.notAdmitted());
+            return;
+        }
+        core = new ClientCore(core.id(), fresh.validator(), core.protocol(), fresh.sealer());
+        connections.clear();
+        inspections.follow(core);
+        handle(new ClientEvent.EpochBegan(next.own(), core.sealer()));
+        // Each counts as lost until its connection goes on. Otherwise requests would wait for one that is down.
+        cluster.replicas().forEach(replica -> handle(new ClientEvent.Disconnected(replica.id())));
+        dialers = sides.dialers(next.own(), dialers);
+    }
+
+    void invoke(Bytes operation, CompletableFuture<byte[]> result) {
+        start(result, ticket -> {
+            gathered.add(new ClientEvent.Invoke(ticket, operation));
+            if (gathered.size() == 1) {
+                loop.execute(this::startGathered);
+            }
+        });
+    }
+
+    /** Starts, as one group, the invocations that arrived while this thread was busy. */
+    private void startGathered() {
+        if (gathered.isEmpty()) {
+            return;
+        }
+        ClientEvent.InvokeAll all = new ClientEvent.InvokeAll(gathered);
+        gathered.clear();
+        handle(all);
+    }
+
+    void read(Bytes operation, CompletableFuture<byte[]> result) {
+        start(result, ticket -> handleNext(new ClientEvent.Read(ticket, operation)));
+    }
+
+    /** Handles an event after all earlier invocations. */
+    private void handleNext(ClientEvent event) {
+        startGathered();
+        handle(event);
+    }
+
+    /** Has {@code step} start an invocation with a new ticket, unless the client is closed. */
+    private void start(CompletableFuture<byte[]> result, LongConsumer step) {
+        if (closed.isPresent()) {
+            result.completeExceptionally(closed.get());
+            return;
+        }
+        long ticket = ++lastTicket;
+        invocations.put(ticket, result);
+        step.accept(ticket);
+    }
+
+    void inspect(ReplicaId replica, CompletableFuture<ReplicaStatus> answer) {
+        if (closed.isPresent()) {
+            answer.completeExceptionally(closed.get());
+            return;
+        }
+        guard(() -> inspections.ask(replica, answer));
+        closed.ifPresent(answer::completeExceptionally);
+    }
+
+    /** The replicas that have given wrong answers lately. On any thread. */
+    List<ReplicaId> contradicted() {
+        return faulty.lately(cluster);
+    }
+
+    /** Whatever has not completed completes with {@link Reason#CLOSED}. */
+    void close() {
+        if (closed.isEmpty()) {
+            close(Failures.of(Reason.CLOSED));
+        }
+    }
+
+    private void close(InvocationException why) {
+        closed = Optional.of(why);
+        dialers.close();
+        timers.values().forEach(timer -> timer.cancel(false));
+        timers.clear();
+        connections.values().forEach(Connection::close);
+        inspections.close();
+        // A copy: completing may have the application call this client again.
+        Map<Long, CompletableFuture<byte[]>> open = new TreeMap<>(invocations);
+        invocations.clear();
+        open.values().forEach(result -> result.completeExceptionally(why));
+        cancel(asking);
+        changes.fail(why);
+    }
+
+    // --- channels
+
+    /**
+     * A connection has opened.
+     *
+     * @param epoch for which it was made: in another one, the replica may have another id
+     */
+    Optional<Receiver> opened(Connection connection, Epoch epoch) {
+        if (closed.isPresent()
+                || !epoch.equals(cluster.epoch())
+                || !(connection.peer() instanceof Peer.OfReplica replica)) {
+            return Optional.empty();
+        }
+        ReplicaId id = replica.id();
+        Connection previous = connections.put(id, connection);
+        if (previous != null) {
+            previous.close();
+        }
+        sendUnderWay(id, connection);
+        if (Epoch.isBefore(epoch.code(), connection.session())) {
+            // An idle client has to follow, too: later, the key that it needs on the way may be gone.
+            guard(() -> send(connection, anyQuestion()));
+        }
+        return Optional.of(new Receiver() {
+            private boolean repeated;
+
+            @Override
+            public void received(Bytes frame) {
+                if (epoch.equals(cluster.epoch())) {
+                    validate(frame, replica);
+                }
+            }
+
+            @Override
+            public void greeted(long its) {
+                // Once: a faulty replica could keep this client busy.
+                if (!repeated && its == epoch.code() && connections.get(id) == connection) {
+                    repeated = true;
+                    sendUnderWay(id, connection);
+                    connection.flush();
+                }
+            }
+
+            @Override
+            public void closed() {
+                if (connections.remove(id, connection)) {
+                    handle(new ClientEvent.Disconnected(id));
+                }
+            }
+        });
+    }
+
+    private void sendUnderWay(ReplicaId id, Connection connection) {
+        for (Verified<Request> request : underWay.values()) {
+            connection.send(request.frame());
+        }
+        handle(new ClientEvent.Connected(id));
+        inspections.connected(id, connection);
+    }
+
+    private void validate(Bytes frame, Peer.OfReplica from) {
+        Validation validation;
+        try {
+            validation = core.validator().validate(frame, from);
+        } catch (Throwable e) {
+            // Errors too: whatever a replica managed to provoke, the client goes on with the others.
+            rejections.log(
+                    LOG.atError().setCause(e),
+                    from,
+                    "drops a message of {}, whose validation failed unexpectedly",
+                    from);
+            validation = new Validation.Rejected(RejectionReason.MALFORMED, "validation failed");
+        }
+        if (validation instanceof Validation.Rejected rejected) {
+            rejections.rejected(rejected.reason(), from, rejected.detail());
+        } else if (validation instanceof Validation.Accepted accepted) {
+            receive(accepted.message(), from);
+        }
+    }
+
+    private void receive(Verified<? extends Message> message, Peer.OfReplica from) {
+        if (message.message() instanceof Reply) {
+            handle(new ClientEvent.ReplyReceived(message.as(Reply.class)));
+        } else if (message.message() instanceof ReadReply) {
+            handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
+        } else if (message.message() instanceof Handover handover) {
+            guard(() -> follow(handover));
+        } else if (message.message() instanceof Inspection inspection) {
+            inspections.answered(inspection);
+        } else {
+            rejections.rejected(RejectionReason.NOT_PERMITTED, from, "a message that is not for clients");
+        }
+    }
+
+    // --- the state machine
+
+    private void handle(ClientEvent event) {
+        if (closed.isEmpty()) {
+            guard(() -> core.protocol().handle(event).forEach(this::apply));
+        }
+    }
+
+    /** A failed step leaves the session in an unknown state, so the client closes rather than keep callers waiting. */
+    private void guard(Runnable step) {
+        try {
+            step.run();
+            unflushed.forEach(Connection::flush);
+            unflushed.clear();
+        } catch (Throwable e) {
+            LOG.error("{} closes after an unexpected failure", core.id(), e);
+            close(Failures.broken(e));
+        }
+    }
+
+    private void apply(ClientEffect effect) {
+        if (effect instanceof ClientEffect.Send send) {
+            keep(send.message());
+            send(connections.get(send.to()), send.message());
+        } else if (effect instanceof ClientEffect.SendToAll send) {
+            keep(send.message());
+            connections.values().forEach(connection -> send(connection, send.message()));
+        } else if (effect instanceof ClientEffect.StartTimer start) {
+            long nanos = start.delay().toNanos();
+            cancel(timers.put(start.timer(), loop.schedule(() -> fired(start.timer()), nanos, TimeUnit.NANOSECONDS)));
+        } else if (effect instanceof ClientEffect.StopTimer stop) {
+            cancel(timers.remove(stop.timer()));
+            if (stop.timer().kind() == ClientTimer.Kind.RETRY) {
+                // A request has this timer for as long as it is under way.
+                underWay.remove(stop.timer().number());
+            }
+        } else if (effect instanceof ClientEffect.Complete complete) {
+            complete(complete.ticket(), complete.result());
+        } else if (effect instanceof ClientEffect.Fail fail) {
+            fail(fail.ticket(), fail.reason());
+        } else if (effect instanceof ClientEffect.Contradicted lie) {
+            if (faulty.caught(lie.replica(), cluster) > 0) {
+                LOG.warn(
+                        "{}: {} is faulty: its answer differs from the one that enough others vouch for",
+                        core.id(),
+                        lie.replica());
+            }
+        }
+    }
+
+    /** Reads are not kept: one that gets lost is ordered soon. */
+    private void keep(Verified<? extends ClientMessage> message) {
+        if (message.message() instanceof Request request) {
+            underWay.put(request.id().number(), message.as(Request.class));
+        }
+    }
+
+    private void send(Connection connection, Verified<? extends ClientMessage> message) {
+        if (connection != null && connection.send(message.frame())) {
+            unflushed.add(connection);
+        }
+    }
+
+    private void fired(ClientTimer timer) {
+        timers.remove(timer);
+        handle(new ClientEvent.TimerFired(timer));
+    }
+
+    private static void cancel(Future<?> timer) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    private void complete(long ticket, Result result) {
+        CompletableFuture<byte[]> invocation = invocations.remove(ticket);
+        if (invocation == null) {
+            return;
+        }
+        if (result.outcome() == Result.Outcome.OK) {
+            invocation.complete(result.value().toArray());
+        } else {
+            invocation.completeExceptionally(Failures.of(result));
+        }
+    }
+
+    private void fail(long ticket, InvocationException.Reason reason) {
+        CompletableFuture<byte[]> invocation = invocations.remove(ticket);
+        if (invocation != null) {
+            Optional<String> refused = reason == Reason.TIMEOUT ? dialers.refusals() : Optional.empty();
+            invocation.completeExceptionally(refused.map(Failures::notConnected).orElseGet(() -> Failures.of(reason)));
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quorate.transport.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Identity;
+import dev.quorate.core.runtime.Identities;
+import dev.quorate.transport.channel.ChannelSecurity;
+import dev.quorate.transport.channel.KeyCertificate;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The key of a client in its epoch, and those that the cluster may give it later. On the client's event loop. */
+final class ClientKey {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientKey.class);
+
+    /** Any replica can make the client look for other keys. It does so at most once in this time. */
+    private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ClientId client;
+    private final Function<ClusterConfig, List<Identity>> nextIdentities;
+    private ClusterConfig cluster;
+    private Identity identity;
+    private ChannelSecurity security;
+    private List<ChannelSecurity> others = List.of();
+    private long lookAgain = System.nanoTime();
+
+    ClientKey(
+            ClientId client,
+            ClusterConfig cluster,
+            Identity identity,
+            Function<ClusterConfig, List<Identity>> nextIdentities) {
+        this.client = client;
+        this.nextIdentities = nextIdentities;
+        this.cluster = cluster;
+        this.identity = identity;
+        this.security = securityOf(identity);
+    }
+
+    Identity identity() {
+        return identity;
+    }
+
+    ChannelSecurity security() {
+        return security;
+    }
+
+    /**
+     * The client enters another epoch. Returns whether it has another key there.
+     *
+     * @throws ConfigException if the cluster admits none of its keys
+     */
+    boolean follow(ClusterConfig next) {
+        cluster = next;
+        if (Identities.of(client, next, List.of(identity)).isPresent()) {
+            return false;
+        }
+        identity = Identities.of(client, next, nextIdentities.apply(next))
+                .orElseThrow(() -> new ConfigException("it was revoked, or its new key was not found"));
+        security = securityOf(identity);
+        others = List.of();
+        lookAgain = System.nanoTime();
+        return true;
+    }
+
+    /**
+     * The keys to try, one after the other, if a replica refuses the current one: the client may have missed a change of its key.
+     * Such a key only opens the connection. The client signs with it once a HANDOVER has proved the change.
+     */
+    Supplier<ChannelSecurity> inTurn() {
+        return new Supplier<>() {
+            private int turn;
+
+            @Override
+            public ChannelSecurity get() {
+                lookForOthers();
+                turn = (turn + 1) % (others.size() + 1);
+                return turn == 0 ? security : others.get(turn - 1);
+            }
+        };
+    }
+
+    private void lookForOthers() {
+        if (System.nanoTime() - lookAgain < 0) {
+            return;
+        }
+        lookAgain = System.nanoTime() + LOOK_AGAIN_NANOS;
+        try {
+            others = nextIdentities.apply(cluster).stream()
+                    .filter(other -> Identities.isNobodys(other, cluster))
+                    .map(this::securityOf)
+                    .toList();
+        } catch (RuntimeException e) {
+            // The replica may be lying, and must not be able to close the client.
+            LOG.debug("{} finds no other key", client, e);
+        }
+    }
+
+    private ChannelSecurity securityOf(Identity key) {
+        return new ChannelSecurity(KeyCertificate.of(key, cluster.signatureScheme()));
+    }
+}

@@ -1,0 +1,219 @@
+package dev.quorate.transport.client;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.Identity;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SignedChange;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.transport.channel.ChannelSetup;
+import dev.quorate.transport.channel.Dialer;
+import dev.quorate.transport.channel.Dialers;
+import dev.quorate.transport.channel.Hello;
+import dev.quorate.transport.channel.Members;
+import dev.quorate.transport.channel.Rejections;
+import dev.quorate.transport.channel.Traffic;
+import dev.quorate.transport.channel.TransportLimits;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** A client in production: hands over from the application's threads to the client's event loop. Thread-safe. */
+public final class ClientRuntime implements BftClient {
+    private static final long STOP_TIMEOUT_MILLIS = 2000;
+    private static final AtomicLong LAST_SESSION = new AtomicLong();
+
+    private final ClientThreads threads;
+    private final EventLoop loop;
+    private final ClientDriver driver;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private ClientRuntime(
+            ClusterConfig config,
+            Identity identity,
+            Function<ClusterConfig, List<Identity>> nextIdentities,
+            TransportLimits limits,
+            ClientThreads threads) {
+        long session = newSession();
+        ClientCore core = ClientCore.create(config, identity, session);
+        Rejections rejections = new Rejections(core.id().toString());
+        Traffic traffic = new Traffic();
+        this.threads = threads;
+        this.loop = threads.next();
+        this.driver = new ClientDriver(loop, core, rejections);
+        ClientKey key = new ClientKey(core.id(), config, identity, nextIdentities);
+        driver.start(config, new ClientSides() {
+            private boolean hasNewKey;
+
+            @Override
+            public NextEpoch nextEpoch(ClusterConfig ended, Handover handover, Limits patience) {
+                return threads.nextEpoch(ended, handover, patience);
+            }
+
+            @Override
+            public ClientCore core(NextEpoch next) {
+                hasNewKey = key.follow(next.cluster());
+                return ClientCore.create(next.own(), key.identity(), session);
+            }
+
+            @Override
+            public Dialers dialers(ClusterConfig epoch, Dialers former) {
+                if (hasNewKey) {
+                    former.close();
+                }
+                Members members = Members.replicasOf(epoch);
+                ChannelSetup setup = new ChannelSetup(
+                        new Peer.OfClient(core.id()),
+                        Hello.of(epoch, session),
+                        key.security(),
+                        members,
+                        epoch.epoch().equals(config.epoch()) ? limits : TransportLimits.of(epoch),
+                        rejections,
+                        traffic,
+                        threads.helper(),
+                        connection -> driver.opened(connection, epoch.epoch()));
+                return (hasNewKey ? Dialers.NONE : former)
+                        .goOn(
+                                setup,
+                                epoch.replicas(),
+                                replica -> new Dialer(loop, setup, replica, threads.dialLimit(replica), key.inTurn()));
+            }
+        });
+    }
+
+    /**
+     * A new client with a session of its own.
+     *
+     * @throws dev.quorate.core.ConfigException if the key is not one of the cluster's clients
+     */
+    public static ClientRuntime connect(ClusterConfig config, Identity identity, TransportLimits limits) {
+        return connect(config, identity, inForce -> List.of(), limits);
+    }
+
+    /** The same with the keys that it may be given later: see {@link BftClient#connect(ClusterConfig, Identity, Function)}. */
+    public static ClientRuntime connect(
+            ClusterConfig config,
+            Identity identity,
+            Function<ClusterConfig, List<Identity>> nextIdentities,
+            TransportLimits limits) {
+        ClientThreads threads = ClientThreads.acquire();
+        try {
+            return new ClientRuntime(config, identity, nextIdentities, limits, threads);
+        } catch (RuntimeException e) {
+            threads.release();
+            throw e;
+        }
+    }
+
+    /** Microseconds since 1970: different in every run. The replicas say which id to use if the clock was set back. */
+    private static long newSession() {
+        long now = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+        return LAST_SESSION.updateAndGet(last -> Math.max(last + 1, now));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> invoke(byte[] operation) {
+        return start(operation, driver::invoke);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read(byte[] operation) {
+        return start(operation, driver::read);
+    }
+
+    private CompletableFuture<byte[]> start(byte[] operation, BiConsumer<Bytes, CompletableFuture<byte[]>> invocation) {
+        int maxOperationBytes = driver.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
+        if (operation.length > maxOperationBytes) {
+            throw new IllegalArgumentException("an operation of " + operation.length
+                    + " bytes exceeds the limit maxOperationBytes, " + maxOperationBytes);
+        }
+        Bytes copy = Bytes.copyOf(operation);
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        if (!run(() -> invocation.accept(copy, result))) {
+            result.completeExceptionally(Failures.of(Reason.CLOSED));
+        }
+        return result;
+    }
+
+    @Override
+    public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+        Map<ReplicaId, CompletableFuture<ReplicaStatus>> answers = new LinkedHashMap<>();
+        for (ReplicaInfo replica : driver.cluster().replicas()) {
+            CompletableFuture<ReplicaStatus> answer = new CompletableFuture<>();
+            if (!run(() -> driver.inspect(replica.id(), answer))) {
+                answer.completeExceptionally(Failures.of(Reason.CLOSED));
+            }
+            answers.put(replica.id(), answer);
+        }
+        return answers;
+    }
+
+    @Override
+    public ClusterConfig cluster() {
+        return driver.cluster();
+    }
+
+    @Override
+    public CompletableFuture<ClusterConfig> change(SignedChange change) {
+        int length = change.encode().length();
+        int most = driver.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
+        if (length > most) {
+            throw new IllegalArgumentException("a change of the configuration is an operation, and this one has "
+                    + length + " bytes: more than maxOperationBytes, " + most);
+        }
+        CompletableFuture<ClusterConfig> inForce = new CompletableFuture<>();
+        if (!run(() -> driver.change(change, inForce))) {
+            inForce.completeExceptionally(Failures.of(Reason.CLOSED));
+        }
+        return inForce;
+    }
+
+    @Override
+    public List<ReplicaId> contradicted() {
+        return driver.contradicted();
+    }
+
+    /** Has the event loop run a task; false if this client has been closed. */
+    private boolean run(Runnable task) {
+        if (closed.get()) {
+            return false;
+        }
+        try {
+            loop.execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            // Closed in this moment.
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!closed.compareAndSet(false, true)) {
+            return;
+        }
+        Future<?> done = loop.submit(driver::close);
+        if (!loop.inEventLoop()) {
+            done.awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
+        }
+        threads.release();
+    }
+}

@@ -1,0 +1,102 @@
+package dev.quorate.transport.client;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.Limits;
+import dev.quorate.core.message.Handover;
+import dev.quorate.transport.channel.DialLimit;
+import dev.quorate.transport.thread.IoThreads;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that all clients of a process share: they live from the first client to the last. Thread-safe.
+ *
+ * <p>Each client belongs to one event loop, which drives its state machine and its channels: so a client needs no lock,
+ * and hundreds of clients do not need hundreds of threads.
+ */
+final class ClientThreads {
+    private static final int MAX_EVENT_LOOPS = 2;
+    private static final int HANDSHAKES_FOR_EACH_REPLICA = 4;
+    private static final long STOP_TIMEOUT_MILLIS = 2000;
+
+    // Guarded by the class.
+    private static ClientThreads shared;
+    private static int users;
+
+    private final EventLoopGroup loops;
+    private final ThreadPoolExecutor helper;
+    /** As many as the configurations of the clients have replicas; gone with the last client. */
+    private final Map<Address, DialLimit> dialLimits = new ConcurrentHashMap<>();
+
+    private record Address(String host, int port) {}
+
+    /** The latest epoch that any of the clients has entered. */
+    private NextEpoch nextEpoch;
+
+    private ClientThreads() {
+        loops = IoThreads.eventLoops("quorate-client-io", MAX_EVENT_LOOPS);
+        helper = IoThreads.forHandshakes("quorate-client-helper", 1, Integer.MAX_VALUE);
+    }
+
+    /** For one more client, which has to {@link #release} them. */
+    static synchronized ClientThreads acquire() {
+        if (users == 0) {
+            shared = new ClientThreads();
+        }
+        users++;
+        return shared;
+    }
+
+    /** The client is done. The last one ends the threads and, unless it runs on one of them, waits for them. */
+    void release() {
+        synchronized (ClientThreads.class) {
+            if (--users > 0) {
+                return;
+            }
+            shared = null;
+        }
+        helper.shutdown();
+        var end = loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS / 2, TimeUnit.MILLISECONDS);
+        if (!inEventLoop()) {
+            end.awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
+        }
+    }
+
+    EventLoop next() {
+        return loops.next();
+    }
+
+    /** For what would keep an event loop busy: steps of handshakes. */
+    Executor helper() {
+        return helper;
+    }
+
+    /** The limit shared by all clients of this process that dial the replica. */
+    DialLimit dialLimit(ReplicaInfo replica) {
+        return dialLimits.computeIfAbsent(
+                new Address(replica.host(), replica.port()), address -> new DialLimit(HANDSHAKES_FOR_EACH_REPLICA));
+    }
+
+    /** See {@link NextEpoch#of}. */
+    synchronized NextEpoch nextEpoch(ClusterConfig ended, Handover handover, Limits patience) {
+        if (nextEpoch == null || !nextEpoch.is(ended, handover, patience)) {
+            nextEpoch = NextEpoch.of(ended, handover, patience);
+        }
+        return nextEpoch;
+    }
+
+    private boolean inEventLoop() {
+        for (var loop : loops) {
+            if (loop.inEventLoop()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

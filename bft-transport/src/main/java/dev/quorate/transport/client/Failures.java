@@ -1,0 +1,70 @@
+package dev.quorate.transport.client;
+
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.message.Result;
+
+/** What the caller of a client is told when an invocation has no result. */
+final class Failures {
+    private Failures() {}
+
+    static InvocationException of(Reason reason) {
+        return new InvocationException(reason, message(reason));
+    }
+
+    /** What the cluster's answer means if it is no result. */
+    static InvocationException of(Result failure) {
+        return failure.outcome() == Result.Outcome.REFUSED
+                ? InvocationException.refused(failure.value().toArray())
+                : of(reason(failure.outcome()));
+    }
+
+    /** Too few replicas answered, and some of them do not even talk to this client: the cause says why. */
+    static InvocationException notConnected(String refusals) {
+        InvocationException failure =
+                new InvocationException(Reason.TIMEOUT, message(Reason.TIMEOUT) + ". Not connected: " + refusals);
+        failure.initCause(new ConfigException(refusals));
+        return failure;
+    }
+
+    /** The client has ended, since its state may be wrong. */
+    static InvocationException broken(Throwable cause) {
+        InvocationException failure = new InvocationException(
+                Reason.CLOSED, "the client failed unexpectedly and has been closed: connect anew (" + cause + ")");
+        failure.initCause(cause);
+        return failure;
+    }
+
+    /** The cluster goes on without this client. */
+    static InvocationException notAdmitted() {
+        return new InvocationException(
+                Reason.CLOSED,
+                "the cluster does not admit this client's key any more: it was removed, or has another key");
+    }
+
+    private static Reason reason(Result.Outcome outcome) {
+        return switch (outcome) {
+            case SERVICE_FAILED -> Reason.SERVICE_FAILED;
+            case RESULT_TOO_LARGE -> Reason.RESULT_TOO_LARGE;
+            case SESSION_EVICTED -> Reason.SESSION_EVICTED;
+            case NUMBER_TOO_OLD -> Reason.NUMBER_TOO_OLD;
+            case OK, REFUSED -> throw new IllegalArgumentException(outcome + " comes with a value");
+        };
+    }
+
+    private static String message(Reason reason) {
+        return switch (reason) {
+            case REFUSED -> "the service refused the operation";
+            case SERVICE_FAILED -> "the service threw an exception; the replicas' logs have it";
+            case RESULT_TOO_LARGE -> "executed, but its result exceeds the limit maxResultBytes";
+            case SESSION_EVICTED ->
+                "the cluster has evicted this session, because too many others use the same key."
+                        + " The client goes on with a new session: give programs keys of their own, or raise sessionsPerClient";
+            case NUMBER_TOO_OLD -> "executed so long ago that the reply is not kept any more";
+            case TIMEOUT -> "not enough replicas answered in time; it may have been executed, or may yet be";
+            case CLOSED -> "the client has been closed";
+            case OVERLOADED -> "too many operations wait in this client already: wait for some to complete";
+        };
+    }
+}

@@ -1,0 +1,163 @@
+package dev.quorate.transport.report;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.runtime.Membership;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.transport.channel.LogThrottle;
+import dev.quorate.transport.channel.Rejections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Counts and logs what the protocol reports, each kind at a bounded rate. For the replica thread; the counts may be read by
+ * any.
+ */
+final class NoticeLog implements Consumer<Notice> {
+    private static final Logger LOG = LoggerFactory.getLogger(NoticeLog.class);
+
+    private volatile Membership membership;
+    private final Rejections rejections;
+    private final FaultyPeers faulty;
+    private final Map<Class<? extends Notice>, LogThrottle> throttles = new HashMap<>();
+    private final LongAdder batchesCommitted = new LongAdder();
+    private final LongAdder requestsExecuted = new LongAdder();
+    private final LongAdder equivocationsSeen = new LongAdder();
+    private final LongAdder checkpointStalls = new LongAdder();
+
+    /** @param faulty is told who has lied */
+    NoticeLog(Membership membership, Rejections rejections, FaultyPeers faulty) {
+        this.membership = membership;
+        this.rejections = rejections;
+        this.faulty = faulty;
+    }
+
+    /** Notices name replicas by their ids in this epoch from now on. */
+    void enter(Membership next) {
+        membership = next;
+    }
+
+    /** The current members that have lied lately, in the order of their ids. */
+    List<ReplicaId> liars() {
+        return faulty.lately(membership.config());
+    }
+
+    long batchesCommitted() {
+        return batchesCommitted.sum();
+    }
+
+    long requestsExecuted() {
+        return requestsExecuted.sum();
+    }
+
+    long equivocations() {
+        return equivocationsSeen.sum();
+    }
+
+    long checkpointStalls() {
+        return checkpointStalls.sum();
+    }
+
+    @Override
+    public void accept(Notice notice) {
+        if (notice instanceof Notice.RequestExecuted) {
+            requestsExecuted.increment();
+        } else if (notice instanceof Notice.Committed) {
+            batchesCommitted.increment();
+        } else if (notice instanceof Notice.Rejected rejected) {
+            rejections.unfitting(rejected.reason(), rejected.message());
+        } else if (notice instanceof Notice.Equivocation proof) {
+            equivocationsSeen.increment();
+            caught(proof.replica(), "it signed both " + proof.first() + " and " + proof.second());
+        } else if (notice instanceof Notice.WrongState wrong) {
+            caught(
+                    wrong.replica(),
+                    "at " + wrong.sequenceNumber() + " it vouches for a state that differs from the one that a quorum"
+                            + " vouches for. Either its service is not deterministic, or its machine is faulty");
+        } else if (!views(notice) && !states(notice)) {
+            LOG.debug("{}: {}", membership.self(), notice);
+        }
+    }
+
+    private void caught(ReplicaId liar, String proof) {
+        long lies = faulty.caught(liar, membership.config());
+        if (lies > 0) {
+            String times = lies == 1 ? "" : " (" + lies + " times since the last report)";
+            LOG.warn("{}: {} is faulty: {}{}", membership.self(), liar, proof, times);
+        }
+    }
+
+    private boolean views(Notice notice) {
+        if (notice instanceof Notice.PrimarySuspected suspected) {
+            log(
+                    Level.INFO,
+                    notice,
+                    "suspects " + suspected.primary() + ", the primary of " + suspected.view() + ": "
+                            + suspected.reason());
+        } else if (notice instanceof Notice.ViewEntered entered) {
+            log(Level.INFO, notice, "entered " + entered.view() + "; the primary is " + entered.primary());
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean states(Notice notice) {
+        if (notice instanceof Notice.StateTransferStarted started) {
+            log(Level.INFO, notice, "fetches the state at " + started.stable());
+        } else if (notice instanceof Notice.StateTransferFinished finished) {
+            log(Level.INFO, notice, "has the state at " + finished.stable() + ", or executed past it");
+        } else if (notice instanceof Notice.FellBehind behind) {
+            log(
+                    Level.WARN,
+                    notice,
+                    "fell behind: it executed up to " + behind.executed()
+                            + ", but its peers have discarded the log up to " + behind.stable());
+        } else if (notice instanceof Notice.CheckpointsStall stall) {
+            checkpointStalls.increment();
+            log(
+                    Level.WARN,
+                    notice,
+                    "executes nothing more, because the checkpoint at " + stall.sequenceNumber()
+                            + " does not become stable: " + stall.agreeing() + " vouch for this replica's state, "
+                            + stall.differing() + " for a different one, and the others for none. Check those that"
+                            + " differ or do not answer");
+        } else if (notice instanceof Notice.Diverged diverged) {
+            log(
+                    Level.ERROR,
+                    notice,
+                    "diverged at " + diverged.sequenceNumber() + ": its state is " + diverged.own()
+                            + ", but a quorum, or this replica before a restart, had " + diverged.stable()
+                            + ". Either the service is not deterministic, or this machine is faulty. The replica fetches"
+                            + " the right state, and then votes again");
+        } else if (notice instanceof Notice.RejoinExecuted rejoin) {
+            log(
+                    Level.INFO,
+                    notice,
+                    "learned that " + rejoin.replica() + " lost its memory, and rejoins at " + rejoin.sequenceNumber());
+        } else if (notice instanceof Notice.Rejoined rejoined) {
+            log(Level.INFO, notice, "rejoined: it votes again, from the checkpoint at " + rejoined.stable() + " on");
+        } else if (notice instanceof Notice.TooManyRejoin tooMany) {
+            log(
+                    Level.ERROR,
+                    notice,
+                    "cannot rejoin: too many replicas lost their stores (" + tooMany.replicas()
+                            + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or create a new"
+                            + " cluster from a backup of the service's state");
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void log(Level level, Notice notice, String what) {
+        throttles
+                .computeIfAbsent(notice.getClass(), kind -> new LogThrottle())
+                .log(note -> LOG.atLevel(level).log("{} {}{}", membership.self(), what, note));
+    }
+}

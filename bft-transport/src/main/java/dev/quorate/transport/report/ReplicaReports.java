@@ -1,0 +1,113 @@
+package dev.quorate.transport.report;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaListener;
+import dev.quorate.core.runtime.Membership;
+import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.runtime.ReplicaSetup;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.transport.channel.Rejections;
+import dev.quorate.transport.channel.Traffic;
+import dev.quorate.transport.metrics.ReplicaMetrics;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a replica tells its operator: counters, the log, the list of liars, and the application's observer and listener. */
+public final class ReplicaReports {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaReports.class);
+
+    private final Traffic traffic = new Traffic();
+    private final Rejections rejections;
+    private final NoticeLog notices;
+    private final Optional<ListenerThread> listener;
+    private final ReplicaObserver observer;
+
+    /** Each epoch has a validator of its own. Guarded by this. */
+    private LongSupplier signatures = () -> 0;
+
+    public ReplicaReports(ReplicaSetup setup, Membership first) {
+        rejections = new Rejections(first.self().toString());
+        notices = new NoticeLog(first, rejections, new FaultyPeers(System::nanoTime));
+        listener =
+                setup.listener().map(to -> new ListenerThread("quorate-replica-listener", to, ReplicaListener.QUEUE));
+        ReplicaObserver guarded = new GuardedObserver(setup.observer());
+        observer = listener.<ReplicaObserver>map(to -> new Observers(guarded, new ListenerFeed(to, System::nanoTime)))
+                .orElse(guarded);
+    }
+
+    /** Begins to call the listener. */
+    public void start() {
+        listener.ifPresent(ListenerThread::start);
+    }
+
+    /** The replica has entered a later epoch, in which it and its peers may have other ids. */
+    public void enter(Membership next) {
+        rejections.rename(next.self().toString());
+        notices.enter(next);
+        listener.ifPresent(thread -> thread.post(to -> to.configurationChanged(next.config())));
+    }
+
+    /** From now on this validator's signatures add to those counted so far. */
+    public synchronized void countSignatures(MessageValidator validator) {
+        long before = signatures.getAsLong();
+        signatures = () -> before + validator.signaturesVerified();
+    }
+
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    public Rejections rejections() {
+        return rejections;
+    }
+
+    /** For the replica thread. */
+    public Consumer<Notice> notices() {
+        return notices;
+    }
+
+    /** For the replica thread. */
+    public ReplicaObserver observer() {
+        return observer;
+    }
+
+    /** The current members that have lied lately. */
+    public List<ReplicaId> liars() {
+        return notices.liars();
+    }
+
+    public synchronized ReplicaMetrics metrics() {
+        return new ReplicaMetrics(
+                rejections.counts(),
+                traffic.framesReceived(),
+                traffic.bytesReceived(),
+                traffic.framesSent(),
+                traffic.bytesSent(),
+                traffic.framesDropped(),
+                traffic.framesWithoutChannel(),
+                traffic.connections(),
+                notices.batchesCommitted(),
+                notices.requestsExecuted(),
+                notices.equivocations(),
+                notices.checkpointStalls(),
+                listener.map(ListenerThread::leftOut).orElse(0L),
+                signatures.getAsLong());
+    }
+
+    /** The replica has been closed: waits for the listener's last calls. */
+    public void awaitListener(long timeoutMillis) {
+        try {
+            if (listener.isPresent() && !listener.get().join(timeoutMillis)) {
+                LOG.warn(
+                        "A replica has been closed, but a method of its listener does not return: see what it waits for");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

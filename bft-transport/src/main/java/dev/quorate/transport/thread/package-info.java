@@ -1,0 +1,6 @@
+/**
+ * Threads, pools and timers that know nothing of replication.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.transport.thread;

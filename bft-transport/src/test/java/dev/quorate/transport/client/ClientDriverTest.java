@@ -1,0 +1,84 @@
+package dev.quorate.transport.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.client.ClientProtocol;
+import dev.quorate.core.client.ClientRules;
+import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.crypto.Signer;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.transport.channel.Rejections;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ClientDriverTest {
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+    @AfterEach
+    void close() {
+        loops.shutdownGracefully().awaitUninterruptibly();
+    }
+
+    /** A class that cannot be loaded, or memory that is used up, is an error, and its caller was left waiting. */
+    @Test
+    void whoeverWaitsIsToldOfAnyFailure() throws IOException {
+        EventLoop loop = loops.next();
+        ClientDriver driver = new ClientDriver(loop, unableToSign(LocalCluster.of(4, 1)), new Rejections("a test"));
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        loop.execute(() -> driver.invoke(Bytes.EMPTY, result));
+        assertFailed(result);
+        CompletableFuture<byte[]> next = new CompletableFuture<>();
+        loop.execute(() -> driver.read(Bytes.EMPTY, next));
+        assertFailed(next);
+        CompletableFuture<ReplicaStatus> inspection = new CompletableFuture<>();
+        loop.execute(() -> driver.inspect(new ReplicaId(0), inspection));
+        assertFailed(inspection);
+    }
+
+    private static void assertFailed(CompletableFuture<?> result) {
+        assertThatThrownBy(result::join)
+                .cause()
+                .isInstanceOf(InvocationException.class)
+                .hasMessageContaining("connect anew")
+                .hasRootCauseInstanceOf(NoClassDefFoundError.class)
+                .satisfies(e -> assertThat(((InvocationException) e).reason()).isEqualTo(Reason.CLOSED));
+    }
+
+    private static ClientCore unableToSign(LocalCluster cluster) {
+        ClusterConfig config = cluster.config();
+        ClientId id = new ClientId(0);
+        Sealer sealer = new Sealer(config.clusterId(), 0, id.value(), new Signer() {
+            @Override
+            public PublicKey publicKey() {
+                return config.clients().get(0).key();
+            }
+
+            @Override
+            public byte[] sign(byte[] message) {
+                throw new NoClassDefFoundError("a test says so");
+            }
+        });
+        return new ClientCore(
+                id,
+                MessageValidator.forClient(config, new ClientRules(config)),
+                new ClientProtocol(config, id, 1, sealer),
+                sealer);
+    }
+}

@@ -1,0 +1,49 @@
+package dev.quorate.transport.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.runtime.Membership;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.testing.LocalCluster;
+import dev.quorate.transport.channel.Rejections;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.slf4j.LoggerFactory;
+
+@Isolated("The replicas of other tests write to the same logger")
+class NoticeLogTest {
+    @Test
+    void g2RepeatedDivergenceIsThrottledAndHidesNoOtherNotice() throws IOException {
+        NoticeLog notices = new NoticeLog(
+                Membership.of(LocalCluster.of(4, 1).config(), new ReplicaId(0)),
+                new Rejections("replica 0"),
+                new FaultyPeers(() -> 0));
+        Digest own = Digest.sha256(Bytes.fromHex("01"));
+        Digest stable = Digest.sha256(Bytes.fromHex("02"));
+        Logger logger = (Logger) LoggerFactory.getLogger(NoticeLog.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            for (int at = 1; at <= 100; at++) {
+                notices.accept(new Notice.Diverged(new SequenceNumber(at), own, stable));
+            }
+            notices.accept(new Notice.FellBehind(new SequenceNumber(100), new SequenceNumber(200)));
+        } finally {
+            logger.detachAppender(lines);
+        }
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.contains("fell behind"))
+                .filteredOn(line -> line.contains("diverged at"))
+                .hasSizeBetween(1, 10);
+    }
+}
