@@ -38,7 +38,8 @@ import java.util.Optional;
 /** A replica of MinBFT: joins its parts, and gives each event to the part that handles it. */
 public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     private final ClusterConfig config;
-    private final PositionLog<MinSlot> log;
+    private final MinBftParts rules;
+    private final PositionLog<MinBftSlot> log;
     private final Streams streams;
     private final OrderedStarts starts;
     private final Ordering ordering;
@@ -51,14 +52,15 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
 
     /** @param predicts whether its service is a {@link dev.quorate.core.PredictingService} */
     public MinBftReplica(ClusterConfig config, ReplicaId self, Sealer sealer, boolean predicts) {
-        this(config, self, sealer, predicts, new MinParts());
+        this(config, self, sealer, predicts, new MinBftParts());
     }
 
-    /** A replica with some rules replaced, for simulations. Otherwise as above. */
-    public MinBftReplica(ClusterConfig config, ReplicaId self, Sealer sealer, boolean predicts, MinParts rules) {
+    /** A replica with some parts replaced. Otherwise as above. */
+    public MinBftReplica(ClusterConfig config, ReplicaId self, Sealer sealer, boolean predicts, MinBftParts rules) {
         super(config, self, sealer, rules);
         this.config = config;
-        log = new PositionLog<>(parts.window, parts.execution, MinSlot::new);
+        this.rules = rules;
+        log = new PositionLog<>(parts.window, parts.execution, MinBftSlot::new);
         viewChanges = new ViewChanges(parts, rules, log);
         streams = new Streams(parts, rules, viewChanges::ofVotes, new InOrder());
         oldCopy = new OldCopy(parts);
@@ -141,7 +143,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
 
     @Override
     protected Optional<Batch> committed(SequenceNumber at) {
-        return log.find(at).flatMap(MinSlot::committedBatch);
+        return log.find(at).flatMap(MinBftSlot::committedBatch);
     }
 
     @Override
@@ -177,12 +179,12 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
 
     @Override
     protected long logBytes() {
-        return log.sum(MinSlot::bytes);
+        return log.sum(MinBftSlot::bytes);
     }
 
     @Override
     protected void replay(Event.Recovered memory) {
-        new Recovery(parts, streams, viewChanges).replay(config.epoch(), memory);
+        new Recovery(parts, streams, viewChanges, rules.gaps(config.epoch(), memory)).replay(config.epoch(), memory);
         log.discard(); // Batches that order starts have moved the window.
     }
 

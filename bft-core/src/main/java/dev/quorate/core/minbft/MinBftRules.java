@@ -32,6 +32,7 @@ import java.util.Optional;
 
 /** What MinBFT demands of one message by itself. UIs and signatures are not its business. */
 public final class MinBftRules implements MessageRules {
+    private final MinBftParts parts;
     private final int n;
     private final int quorum;
     private final int left;
@@ -39,12 +40,13 @@ public final class MinBftRules implements MessageRules {
     private final long checkpointInterval;
 
     public MinBftRules(ClusterConfig config) {
-        this(config, new MinParts());
+        this(config, new MinBftParts());
     }
 
-    /** Rules with some parts replaced, for simulations. */
-    public MinBftRules(ClusterConfig config, MinParts parts) {
+    /** Rules with some parts replaced. */
+    public MinBftRules(ClusterConfig config, MinBftParts parts) {
         QuorumSystem quorums = parts.quorums(config);
+        this.parts = parts;
         this.n = config.n();
         this.quorum = quorums.certificate();
         this.left = parts.left(quorums);
@@ -90,7 +92,7 @@ public final class MinBftRules implements MessageRules {
 
     @Override
     public boolean orders(MessageType type) {
-        return type == MessageType.REJOIN || type == MessageType.MIN_STARTS || type == MessageType.STABLE;
+        return parts.orders(type);
     }
 
     /** Its incarnation is the epoch of its USIG. */

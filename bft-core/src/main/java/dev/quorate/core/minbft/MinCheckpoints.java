@@ -20,12 +20,12 @@ import java.util.function.ToLongFunction;
 
 /** Checkpoints of MinBFT. They also say where each stream starts for a replica that has the state. */
 final class MinCheckpoints extends Checkpoints {
-    private final MinParts rules;
+    private final MinBftParts rules;
     private final Window window;
     private Function<SequenceNumber, List<StreamPosition>> positions;
 
     MinCheckpoints(
-            MinParts rules,
+            MinBftParts rules,
             ReplicaId self,
             int quorum,
             Sealer sealer,

@@ -48,7 +48,7 @@ final class MinStatusHandler implements Retransmission.Progress {
     private record Lack(long handled, List<Name> named, List<Name> gaps) {}
 
     private final ReplicaParts parts;
-    private final PositionLog<MinSlot> log;
+    private final PositionLog<MinBftSlot> log;
     private final Streams streams;
     private final ViewChanges viewChanges;
     private final Retransmission retransmission;
@@ -65,7 +65,7 @@ final class MinStatusHandler implements Retransmission.Progress {
     private Lack lack;
     private int turn;
 
-    MinStatusHandler(ReplicaParts parts, PositionLog<MinSlot> log, Streams streams, ViewChanges viewChanges) {
+    MinStatusHandler(ReplicaParts parts, PositionLog<MinBftSlot> log, Streams streams, ViewChanges viewChanges) {
         this.parts = parts;
         this.log = log;
         this.streams = streams;

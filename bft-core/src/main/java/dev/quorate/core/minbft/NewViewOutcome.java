@@ -16,7 +16,7 @@ final class NewViewOutcome {
     private NewViewOutcome() {}
 
     /** At each position above the checkpoint, the vote with the highest view, and within a view that with the lowest counter. */
-    static Beginning of(MinNewView newView, long counter, Streams streams, MinParts rules) {
+    static Beginning of(MinNewView newView, long counter, Streams streams, MinBftParts rules) {
         SequenceNumber low = newView.low();
         NavigableMap<SequenceNumber, Vote> best = new TreeMap<>();
         for (ReplicaId replica : newView.left()) {
@@ -36,7 +36,7 @@ final class NewViewOutcome {
         return new Beginning(newView.view(), low, digests, counter);
     }
 
-    private static Vote better(Vote one, Vote other, MinParts rules) {
+    private static Vote better(Vote one, Vote other, MinBftParts rules) {
         return rules.goesBefore(one.prepare(), one.counter(), other.prepare(), other.counter()) ? one : other;
     }
 }

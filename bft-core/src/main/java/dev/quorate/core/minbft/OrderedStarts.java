@@ -146,6 +146,11 @@ final class OrderedStarts {
 
     // --- all replicas
 
+    /** A replica that executes starts forgets messages. So nothing that they concern may still be open. */
+    void onProposed(Batch batch) {
+        batch.ofReplica().flatMap(replicated::certificateIn).ifPresent(checkpoints::learn);
+    }
+
     /** Forgets what lies before the starts of the last state that is stable and in the store. */
     void forget() {
         SequenceNumber state = stableAndStored();

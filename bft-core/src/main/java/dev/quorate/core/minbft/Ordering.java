@@ -27,7 +27,7 @@ import java.util.function.Function;
  */
 final class Ordering implements Proposer.Ordering {
     private final ReplicaParts parts;
-    private final PositionLog<MinSlot> log;
+    private final PositionLog<MinBftSlot> log;
     private final Function<View, Optional<Beginning>> beginnings;
     private final ValuesCheck values;
     private final Streams streams;
@@ -40,7 +40,7 @@ final class Ordering implements Proposer.Ordering {
 
     Ordering(
             ReplicaParts parts,
-            PositionLog<MinSlot> log,
+            PositionLog<MinBftSlot> log,
             Function<View, Optional<Beginning>> beginnings,
             ValuesCheck values,
             Streams streams,
@@ -119,10 +119,9 @@ final class Ordering implements Proposer.Ordering {
             return; // A stable checkpoint covers its position.
         }
         Batch batch = prepare.batch().get();
-        // A replica that executes this batch forgets messages. So nothing that they concern may still be open.
-        batch.ofReplica().flatMap(StreamStarts::certificateIn).ifPresent(parts.checkpoints::learn);
+        starts.onProposed(batch);
         if (log.accepts(at)) {
-            MinSlot slot = log.slot(at);
+            MinBftSlot slot = log.slot(at);
             slot.in(prepare.view()).proposal = received;
             slot.offer(batch);
             vote(slot, prepare.view());
@@ -133,8 +132,8 @@ final class Ordering implements Proposer.Ordering {
     // --- phase 2
 
     /** Votes if this replica takes part in the view and has not voted at this position. */
-    private void vote(MinSlot slot, View view) {
-        MinSlot.InView inView = slot.in(view);
+    private void vote(MinBftSlot slot, View view) {
+        MinBftSlot.InView inView = slot.in(view);
         boolean may = inView.proposal != null
                 && !inView.voted
                 && view.equals(parts.view())
@@ -175,9 +174,9 @@ final class Ordering implements Proposer.Ordering {
     /** The service has judged a prediction. */
     void onJudged(Event.Judged event) {
         values.onJudged();
-        Optional<MinSlot> slot = log.find(event.sequenceNumber());
+        Optional<MinBftSlot> slot = log.find(event.sequenceNumber());
         if (slot.isPresent()) {
-            MinSlot.InView inView = slot.get().in(parts.view());
+            MinBftSlot.InView inView = slot.get().in(parts.view());
             if (inView.proposal != null
                     && inView.proposal.message().digest().equals(event.batch())
                     && inView.judgement.answer(event.accepted())) {
@@ -202,7 +201,7 @@ final class Ordering implements Proposer.Ordering {
         if (!log.accepts(prepare.sequenceNumber())) {
             return;
         }
-        MinSlot slot = log.slot(prepare.sequenceNumber());
+        MinBftSlot slot = log.slot(prepare.sequenceNumber());
         slot.in(prepare.view()).votes.put(commit.replica(), commit.prepareUi().place());
         if (commit.replica().equals(parts.self)) {
             slot.in(prepare.view()).voted = true; // Perhaps before a restart.
@@ -210,15 +209,15 @@ final class Ordering implements Proposer.Ordering {
         count(slot, prepare.view());
     }
 
-    private void count(MinSlot slot, View view) {
-        MinSlot.InView inView = slot.in(view);
+    private void count(MinBftSlot slot, View view) {
+        MinBftSlot.InView inView = slot.in(view);
         if (inView.proposal != null && inView.count() >= parts.quorums.certificate()) {
             decide(slot, view, inView.proposal.message().digest());
         }
     }
 
     /** A batch is committed at a position. */
-    private void decide(MinSlot slot, View view, Digest digest) {
+    private void decide(MinBftSlot slot, View view, Digest digest) {
         if (slot.decided == null) {
             slot.decided = digest;
             parts.effects.report(new Notice.Committed(view, slot.sequenceNumber, digest));

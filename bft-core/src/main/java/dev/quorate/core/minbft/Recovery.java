@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.function.BinaryOperator;
 
 /** After a restart, handles all stored messages again, including this replica's own: rule 12 of docs/minbft.md. */
-record Recovery(ReplicaParts parts, Streams streams, ViewChanges viewChanges) {
+record Recovery(ReplicaParts parts, Streams streams, ViewChanges viewChanges, StoreGaps gaps) {
     void replay(Epoch epoch, Event.Recovered memory) {
         List<Verified<? extends Message>> records = memory.records();
-        viewChanges.recall(records, memory.lastUnsigned());
+        viewChanges.recall(records, gaps);
         if (!memory.states().isEmpty() || parts.window.low().equals(SequenceNumber.ZERO)) {
-            replicated().at(parts.window.low()).ifPresent(starts -> startStreams(epoch, starts, records));
+            replicated().at(parts.window.low()).ifPresent(starts -> startStreams(epoch, starts));
         }
         // Outside of a view this replica does not vote, so it sends nothing meanwhile.
         parts.synchronizer.resume(View.ZERO, false);
@@ -44,11 +44,10 @@ record Recovery(ReplicaParts parts, Streams streams, ViewChanges viewChanges) {
         return (StreamStarts) parts.execution.protocolState();
     }
 
-    private void startStreams(Epoch epoch, Starts starts, List<Verified<? extends Message>> records) {
+    private void startStreams(Epoch epoch, Starts starts) {
         boolean areFirst = starts.after().equals(epoch.begin());
         streams.startFrom(starts, areFirst);
-        // Earlier releases had no later epochs. There, a gap before a PAST would look like a lost start.
-        if (areFirst && epoch.isFirst() && EarlierRelease.lacksStarts(records, starts)) {
+        if (areFirst && gaps.lacksMessagesAfter(starts.positions())) {
             streams.startFrom(replicated().with(parts.checkpoints.certificate()), false);
         }
     }

@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * of docs/minbft.md. A message that does not {@linkplain #counts count} only takes up its counter.
  */
 final class Sender {
-    private final MinParts rules;
+    private final MinBftParts rules;
     private final long window;
 
     /** The checkpoint to which the stream's start belongs. Votes up to there decide nothing any more. */
@@ -41,7 +41,7 @@ final class Sender {
     /** The positions at which the sender voted in its view, up to a window below the highest one. */
     private final NavigableSet<SequenceNumber> voted = new TreeSet<>();
 
-    Sender(MinParts rules, long window) {
+    Sender(MinBftParts rules, long window) {
         this.rules = rules;
         this.window = window;
     }

@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
 final class Stream {
     final ReplicaId of;
     private final boolean isOwn;
-    private final MinParts rules;
+    private final MinBftParts rules;
     final Sender sender;
     /** All handled messages from the start on, without a gap. */
     final NavigableMap<Long, Verified<? extends ReplicaMessage>> log = new TreeMap<>();
@@ -47,7 +47,7 @@ final class Stream {
     /** The last VIEW-CHANGE before the start. */
     private Optional<StreamPosition.Left> leftBeforeStart = Optional.empty();
 
-    Stream(ReplicaId of, boolean isOwn, MinParts rules, long window, Limits limits) {
+    Stream(ReplicaId of, boolean isOwn, MinBftParts rules, long window, Limits limits) {
         this.of = of;
         this.isOwn = isOwn;
         this.rules = rules;

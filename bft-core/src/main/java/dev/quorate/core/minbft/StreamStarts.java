@@ -1,7 +1,6 @@
 package dev.quorate.core.minbft;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
@@ -9,7 +8,6 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Signed;
-import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.smr.execution.ProtocolState;
@@ -33,7 +31,7 @@ import java.util.stream.Stream;
  *
  * <p>Bound: one for each checkpoint of a window.
  */
-public final class StreamStarts implements ProtocolState {
+public class StreamStarts implements ProtocolState {
     /**
      * Where the streams start.
      *
@@ -97,19 +95,18 @@ public final class StreamStarts implements ProtocolState {
     }
 
     /** The certificate that an ordered message holds, if any. */
-    static Optional<StableCertificate> certificateIn(ReplicaMessage ordered) {
-        if (ordered instanceof MinStarts starts) {
-            return Optional.of(starts.certificate());
-        }
-        return ordered instanceof Stable stable ? Optional.of(stable.certificate()) : Optional.empty();
+    protected Optional<StableCertificate> certificateIn(ReplicaMessage ordered) {
+        return ordered instanceof MinStarts starts ? Optional.of(starts.certificate()) : Optional.empty();
+    }
+
+    /** The newest checkpoint whose certificate was executed in this epoch, or the position with which the epoch began. */
+    protected final SequenceNumber lastOrdered() {
+        return current == null ? config.epoch().begin() : current.after();
     }
 
     @Override
     public void execute(ReplicaMessage ordered) {
-        certificateIn(ordered)
-                .filter(certificate -> ordered instanceof MinStarts
-                        || (current != null && certificate.sequenceNumber().isAfter(current.after())))
-                .ifPresent(this::execute);
+        certificateIn(ordered).ifPresent(this::execute);
     }
 
     void execute(StableCertificate certificate) {
@@ -185,20 +182,6 @@ public final class StreamStarts implements ProtocolState {
         return signers.stream()
                 .filter(signer -> of.value() < signer.streams().size())
                 .map(signer -> signer.streams().get(of.value()));
-    }
-
-    /**
-     * The first position from {@code at} on at which the epoch may end. The next one takes over the starts. Earlier releases ordered
-     * none, and kept only two windows of messages: after an upgrade, the end has to wait for the position that orders the first ones.
-     */
-    @Override
-    public SequenceNumber earliestEnd(SequenceNumber at) {
-        long window = config.limits().get(Limit.WINDOW);
-        boolean areMissing = config.usig().isPresent()
-                && config.epoch().isFirst()
-                && at.value() > 2 * window
-                && current.after().equals(SequenceNumber.ZERO);
-        return areMissing ? at.plus(window - (at.value() - 1) % window) : at;
     }
 
     // --- as part of a state

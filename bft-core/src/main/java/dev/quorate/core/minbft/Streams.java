@@ -56,7 +56,7 @@ final class Streams {
     private long handled;
 
     /** @param beginnings the beginning of each view that is known */
-    Streams(ReplicaParts parts, MinParts rules, Function<View, Optional<Beginning>> beginnings, Handler handler) {
+    Streams(ReplicaParts parts, MinBftParts rules, Function<View, Optional<Beginning>> beginnings, Handler handler) {
         this.parts = parts;
         this.beginnings = beginnings;
         this.handler = handler;

@@ -43,8 +43,8 @@ import java.util.TreeSet;
  */
 final class ViewChanges {
     private final ReplicaParts parts;
-    private final MinParts rules;
-    private final PositionLog<MinSlot> log;
+    private final MinBftParts rules;
+    private final PositionLog<MinBftSlot> log;
     private Streams streams;
     private Ordering ordering;
     private Proposer proposer;
@@ -68,12 +68,11 @@ final class ViewChanges {
     }
 
     private View said = View.ZERO;
-    /** See {@link EarlierRelease}. */
-    private View lastUnsigned = View.ZERO;
+    private StoreGaps gaps = StoreGaps.NONE;
 
     private boolean entered;
 
-    ViewChanges(ReplicaParts parts, MinParts rules, PositionLog<MinSlot> log) {
+    ViewChanges(ReplicaParts parts, MinBftParts rules, PositionLog<MinBftSlot> log) {
         this.parts = parts;
         this.rules = rules;
         this.log = log;
@@ -250,20 +249,18 @@ final class ViewChanges {
     }
 
     /** After a restart, before the streams are recovered. */
-    void recall(List<Verified<? extends Message>> records, View lastUnsignedOne) {
+    void recall(List<Verified<? extends Message>> records, StoreGaps ofStore) {
         for (Verified<? extends Message> record : records) {
             if (record.message() instanceof MinBegin begin) {
                 begun.put(begin.beginning().view(), record.as(MinBegin.class));
             }
         }
-        lastUnsigned = lastUnsignedOne;
+        gaps = ofStore;
     }
 
-    /** The beginning by which votes are judged. Views that began under an earlier release allow any batch. */
+    /** The beginning by which votes are judged. */
     Optional<Beginning> ofVotes(View view) {
-        return view.compareTo(lastUnsigned) <= 0 && !begun.containsKey(view) && !view.equals(View.ZERO)
-                ? Optional.of(new Beginning(view, SequenceNumber.ZERO, List.of()))
-                : beginning(view);
+        return beginning(view).or(() -> gaps.assumedBeginning(view));
     }
 
     void persistAgain() {

@@ -3,10 +3,9 @@ package dev.quorate.core.runtime;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.View;
+import dev.quorate.core.legacy.EarlierStreams;
 import dev.quorate.core.legacy.EarlierUsigs;
 import dev.quorate.core.message.Message;
-import dev.quorate.core.minbft.EarlierRelease;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.StateImage;
@@ -25,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -39,9 +39,6 @@ final class DurableState implements Closeable {
 
     /** A counter of the USIG that the log has reached: generation and counter. */
     private static final String USIG = "usig";
-
-    /** The last view of an {@linkplain EarlierRelease earlier release}: found once, at the first start with this one. */
-    private static final String UNSIGNED = "last-unsigned-view";
 
     private final ReplicaStore store;
 
@@ -133,7 +130,8 @@ final class DurableState implements Closeable {
             reader.read(record.bytes()).ifPresent(records::add);
             highest = record.sequenceNumber().isAfter(highest) ? record.sequenceNumber() : highest;
         }
-        View lastUnsigned = lastUnsigned(reader.membership().config(), records);
+        Map<String, Bytes> metadata =
+                EarlierStreams.convert(store, reader.membership().config().epoch(), found.cells(), records);
         List<Verified<? extends Message>> added = new ArrayList<>();
         for (Bytes frame : completed) {
             reader.read(frame).ifPresent(added::add);
@@ -144,22 +142,7 @@ final class DurableState implements Closeable {
         }
         NavigableMap<SequenceNumber, StateImage> states = StoredImages.read(found.snapshots());
         found = new Recovered(found.condition(), List.of(), found.cells(), List.of(), found.findings());
-        return new Event.Recovered(states, records, amnesic, first, lastUnsigned);
-    }
-
-    private View lastUnsigned(ClusterConfig config, List<Verified<? extends Message>> records) throws StoreException {
-        Bytes known = found.cells().get(UNSIGNED);
-        if (!config.epoch().isFirst()) {
-            return View.ZERO;
-        } else if (known != null) {
-            return new View(known.unsafeBuffer().getLong());
-        }
-        View last = EarlierRelease.lastUnsigned(records);
-        store.append(List.of(new LogEntry.Cell(
-                UNSIGNED,
-                Bytes.wrap(
-                        ByteBuffer.allocate(Long.BYTES).putLong(last.number()).array()))));
-        return last;
+        return new Event.Recovered(states, records, amnesic, first, metadata);
     }
 
     /** Records that stay for two windows after {@code from}, as the messages of a stream do. */

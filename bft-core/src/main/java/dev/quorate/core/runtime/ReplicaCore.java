@@ -5,6 +5,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.legacy.CompatibleMinBft;
 import dev.quorate.core.minbft.MinBftReplica;
 import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.pbft.PbftParts;
@@ -62,10 +63,11 @@ public record ReplicaCore(
             case MINBFT -> {
                 UiVerifier usigs = usig.map(ReplicaUsig::all)
                         .orElseThrow(() -> new ConfigException("MinBFT needs a USIG at every replica"));
+                CompatibleMinBft parts = new CompatibleMinBft();
                 yield new ReplicaCore(
                         id,
-                        new MessageValidator(config, new MinBftRules(config), usigs),
-                        new MinBftReplica(config, id, sealer, runner.predicts()),
+                        new MessageValidator(config, new MinBftRules(config, parts), usigs),
+                        new MinBftReplica(config, id, sealer, runner.predicts(), parts),
                         runner,
                         sealer);
             }

@@ -28,8 +28,7 @@ public sealed interface Event {
      * @param records what {@link Effect.Persist} kept and {@link Effect.Discard} did not discard, in the same order
      * @param amnesic whether a message that it sent may be missing: then it has to rejoin
      * @param first whether it never ran before, so that there is nothing to remember
-     * @param lastUnsigned in MinBFT, the last view that began under a release that did not sign the start of a view;
-     *     view 0 if none did
+     * @param metadata the named entries of the store
      * @param carryover what the replica had learned in the epoch before, if it has been running since
      */
     record Recovered(
@@ -37,7 +36,7 @@ public sealed interface Event {
             List<Verified<? extends Message>> records,
             boolean amnesic,
             boolean first,
-            View lastUnsigned,
+            Map<String, Bytes> metadata,
             Carryover carryover)
             implements Event {
         public Recovered(
@@ -45,8 +44,8 @@ public sealed interface Event {
                 List<Verified<? extends Message>> records,
                 boolean amnesic,
                 boolean first,
-                View lastUnsigned) {
-            this(states, records, amnesic, first, lastUnsigned, Carryover.NONE);
+                Map<String, Bytes> metadata) {
+            this(states, records, amnesic, first, metadata, Carryover.NONE);
         }
 
         public Recovered(
@@ -54,12 +53,13 @@ public sealed interface Event {
                 List<Verified<? extends Message>> records,
                 boolean amnesic,
                 boolean first) {
-            this(states, records, amnesic, first, View.ZERO);
+            this(states, records, amnesic, first, new TreeMap<>());
         }
 
         public Recovered {
             states = Collections.unmodifiableNavigableMap(new TreeMap<>(states));
             records = List.copyOf(records);
+            metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
         }
 
         /** The sequence number of the newest state; 0 if there is none. */

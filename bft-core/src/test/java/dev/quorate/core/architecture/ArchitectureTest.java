@@ -316,6 +316,15 @@ class ArchitectureTest {
             .because("packages in a circle can only be understood together");
 
     @ArchTest
+    static final ArchRule ONLY_THE_RUNTIME_KNOWS_EARLIER_FORMATS = noClasses()
+            .that()
+            .resideOutsideOfPackages(CORE + ".runtime..", CORE + ".legacy..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(CORE + ".legacy..")
+            .because("the rules of the protocols can be read without knowing what earlier releases stored");
+
+    @ArchTest
     static final ArchRule PBFT_KNOWS_NOT_MINBFT = noClasses()
             .that()
             .resideInAPackage(CORE + ".pbft..")

@@ -18,9 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Without one of the rules of {@link MinParts}, a history goes wrong that others test with all of them. */
+/** Without one of the rules of {@link MinBftParts}, a history goes wrong that others test with all of them. */
 final class BrokenRulesTest {
-    private static <H extends History> Arguments without(String rule, MinParts broken, H test, Consumer<H> history) {
+    private static <H extends History> Arguments without(String rule, MinBftParts broken, H test, Consumer<H> history) {
         test.rules = broken;
         Runnable run = () -> history.accept(test);
         return arguments(rule, run);
@@ -30,7 +30,7 @@ final class BrokenRulesTest {
         return Stream.of(
                 without(
                         "a smaller quorum",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public QuorumSystem quorums(ClusterConfig config) {
                                 QuorumSystem right = super.quorums(config);
@@ -41,7 +41,7 @@ final class BrokenRulesTest {
                         OrderingTest::aBatchIsCommittedWhenAQuorumStandsBehindOnePrepare),
                 without(
                         "requests that execute again",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public SessionTable sessions(Limits limits) {
                                 return new SessionTable(limits) {
@@ -57,7 +57,7 @@ final class BrokenRulesTest {
                         OrderingTest::p4AnExecutedRequestThatIsProposedAgainIsPassedOver),
                 without(
                         "gaps in streams",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean hasItsTurn(long counter, long next) {
                                 return true;
@@ -67,7 +67,7 @@ final class BrokenRulesTest {
                         OrderingTest::n8VotesCountOnceTheirPrepareHasItsTurn),
                 without(
                         "votes after a VIEW-CHANGE",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean countsIn(View in, View view) {
                                 return true;
@@ -77,7 +77,7 @@ final class BrokenRulesTest {
                         OrderingTest::v10WhatAReplicaVotesForAfterItsViewChangeDoesNotCount),
                 without(
                         "two votes for a position",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean counts(boolean isFirst) {
                                 return true;
@@ -87,7 +87,7 @@ final class BrokenRulesTest {
                         OrderingTest::b2OfAReplicasVotesForAPositionTheFirstCounts),
                 without(
                         "proposals in any order",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean isInOrder(MinPrepare prepare, boolean continuesOrder) {
                                 return true;
@@ -101,7 +101,7 @@ final class BrokenRulesTest {
         return Stream.of(
                 without(
                         "a VIEW-CHANGE that leads back",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean leaves(View from, View to) {
                                 return true;
@@ -114,7 +114,7 @@ final class BrokenRulesTest {
                         }),
                 without(
                         "other batches than the beginning demands",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean mayStand(MinPrepare prepare, boolean allowed) {
                                 return true;
@@ -124,7 +124,7 @@ final class BrokenRulesTest {
                         ViewChangeTest::v5APrimaryThatDoesNotProposeWhatItsViewBeginsWithIsNotFollowed),
                 without(
                         "the word of fewer replicas",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public int left(QuorumSystem quorums) {
                                 return quorums.certificate() - 1;
@@ -134,7 +134,7 @@ final class BrokenRulesTest {
                         ViewChangeTest::aNewPrimaryProposesAgainWhatAnybodyStandsForAndFillsGaps),
                 without(
                         "a beginning that one replica has found",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public int accepting(QuorumSystem quorums) {
                                 return 1;
@@ -144,7 +144,7 @@ final class BrokenRulesTest {
                         ViewChangeTest::aViewBeginsWhenAWeakQuorumHasAcceptedItsNewView),
                 without(
                         "the lowest view",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean goesBefore(MinPrepare one, long counter, MinPrepare other, long its) {
                                 return one.view().compareTo(other.view()) < 0;
@@ -154,7 +154,7 @@ final class BrokenRulesTest {
                         ViewChangeTest::v3OfWhatWasProposedInSeveralViewsThatOfTheHighestIsProposedAgain),
                 without(
                         "the highest counter",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean goesBefore(MinPrepare one, long counter, MinPrepare other, long its) {
                                 return super.goesBefore(one, -counter, other, -its);
@@ -164,7 +164,7 @@ final class BrokenRulesTest {
                         ViewChangeTest::p1OfWhatWasProposedInOneViewTheFirstIsProposedAgain),
                 without(
                         "batches that nobody has",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean mayName(boolean canPropose) {
                                 return true;
@@ -178,7 +178,7 @@ final class BrokenRulesTest {
         return Stream.of(
                 without(
                         "different states",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean agree(Checkpoint one, Checkpoint other) {
                                 return true;
@@ -188,7 +188,7 @@ final class BrokenRulesTest {
                         StartsTest::g1AnotherStateAtACheckpointMakesNothingStable),
                 without(
                         "starts that one replica names",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public StreamStarts protocolState(ClusterConfig config) {
                                 return new StreamStarts(config, 1);
@@ -198,7 +198,7 @@ final class BrokenRulesTest {
                         StartsTest::u12OneFaultySignerDoesNotHaveStreamsBeginTooLate),
                 without(
                         "starts behind votes that matter",
-                        new MinParts() {
+                        new MinBftParts() {
                             @Override
                             public boolean concerns(SequenceNumber vote, SequenceNumber stable) {
                                 return false;

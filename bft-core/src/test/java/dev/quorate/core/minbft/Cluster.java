@@ -51,7 +51,7 @@ final class Cluster {
 
     final Keys keys;
     final ClusterConfig first;
-    final MinParts rules;
+    final MinBftParts rules;
 
     private final Map<Integer, Machine> machines = new TreeMap<>();
     private final List<InFlight> network = new ArrayList<>();
@@ -68,11 +68,11 @@ final class Cluster {
 
     private final Map<SequenceNumber, List<String>> executed = new HashMap<>();
 
-    Cluster(MinParts rules, int replicas, Collection<Integer> correct) {
+    Cluster(MinBftParts rules, int replicas, Collection<Integer> correct) {
         this(rules, Limits.defaults(), replicas, correct);
     }
 
-    Cluster(MinParts rules, Limits limits, int replicas, Collection<Integer> correct) {
+    Cluster(MinBftParts rules, Limits limits, int replicas, Collection<Integer> correct) {
         this.rules = rules;
         this.keys = new Keys(
                 replicas, limits.with(Limit.CHECKPOINT_INTERVAL, INTERVAL).with(Limit.WINDOW, WINDOW));

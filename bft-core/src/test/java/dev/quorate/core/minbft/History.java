@@ -45,7 +45,7 @@ import java.util.stream.IntStream;
  */
 abstract class History {
     /** {@link BrokenRulesTest} puts broken ones in. */
-    MinParts rules = new MinParts();
+    MinBftParts rules = new MinBftParts();
 
     Cluster cluster;
     private final Map<Integer, Sealer> played = new HashMap<>();

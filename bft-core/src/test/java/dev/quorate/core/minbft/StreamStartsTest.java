@@ -14,7 +14,6 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.Signed;
-import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.crypto.Bytes;
@@ -132,16 +131,6 @@ class StreamStartsTest {
 
         assertThat(start()).isEqualTo(at(30));
         assertThat(starts.since(EIGHT).orElseThrow().after()).isEqualTo(new SequenceNumber(12));
-    }
-
-    /** Earlier releases ordered STABLEs, and their logs have to replay to the same states. */
-    @Test
-    void aStableCountsOnlyIfItIsNewer() {
-        starts.execute(new Stable(new ReplicaId(0), certificate(EIGHT, 20, 20, 20)));
-        starts.execute(new Stable(new ReplicaId(0), certificate(EIGHT, 30, 30, 30)));
-        starts.execute(new Stable(new ReplicaId(0), certificate(FOUR, 40, 40, 40)));
-
-        assertThat(start()).isEqualTo(at(20));
     }
 
     /** A replica in a higher view votes in that one only: who does not know the view takes such a vote for a lie. */

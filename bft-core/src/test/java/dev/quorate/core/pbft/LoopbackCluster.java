@@ -284,6 +284,12 @@ public final class LoopbackCluster {
         replicas.get(to).receive(from, message);
     }
 
+    /** Whether a replica would accept a message from its sender. Nothing is delivered. */
+    public boolean accepts(int replica, Verified<? extends ReplicaMessage> message) {
+        return replicas.get(replica)
+                .accepts(new Peer.OfReplica(message.message().replica()), message);
+    }
+
     /** The replica handles a message as it is, as if an earlier release had validated it. */
     public void deliverUnchecked(int to, Verified<? extends Message> message) {
         replicas.get(to).handle(new Event.Received(message));

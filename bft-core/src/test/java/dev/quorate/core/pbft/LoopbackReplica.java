@@ -149,6 +149,11 @@ final class LoopbackReplica {
         handle(new Event.TimerFired(new TimerId(TimerId.Kind.STATUS, View.ZERO)));
     }
 
+    /** Whether its validator lets a message pass. */
+    boolean accepts(Peer from, Verified<? extends Message> message) {
+        return validator.validate(message.frame(), from) instanceof Validation.Accepted;
+    }
+
     /** A message has arrived. If its sender is in an epoch that is over, it is told so. */
     void receive(Peer from, Verified<? extends Message> message) {
         Validation validation = validator.validate(message.frame(), from);

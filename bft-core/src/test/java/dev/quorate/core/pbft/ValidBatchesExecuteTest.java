@@ -2,7 +2,6 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
@@ -27,12 +26,8 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.ViewChange;
-import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Batches;
-import dev.quorate.core.wire.MessageValidator;
-import dev.quorate.core.wire.Peer;
-import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
@@ -161,17 +156,12 @@ class ValidBatchesExecuteTest {
         assertThat(cluster.status(REAL).executed()).isGreaterThanOrEqualTo(stable);
     }
 
+    /** Asks with a copy of the USIG, so that an invalid batch leaves no gap in the primary's stream. */
     private boolean isValid(Batch batch) {
-        ClusterConfig config = keys.config();
-        MessageValidator validator = config.protocol() == Protocol.PBFT
-                ? new MessageValidator(config, new PbftRules(config))
-                : new MessageValidator(config, new MinBftRules(config), TestUsigs.VERIFIER);
         ReplicaMessage proposal = proposal(batch);
         int primary = proposal.replica().value();
-        Verified<?> sealed =
-                keys.replicaSealer(primary, usigs.get(primary).copy()).seal(proposal);
-        return validator.validate(sealed.frame(), new Peer.OfReplica(proposal.replica()))
-                instanceof Validation.Accepted;
+        return cluster.accepts(
+                REAL, keys.replicaSealer(primary, usigs.get(primary).copy()).seal(proposal));
     }
 
     private ReplicaMessage proposal(Batch batch) {

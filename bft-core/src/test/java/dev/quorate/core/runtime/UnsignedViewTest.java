@@ -9,8 +9,10 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
+import dev.quorate.core.legacy.CompatibleMinBft;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.minbft.StoreGaps;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.ReplicaStore;
@@ -56,7 +58,13 @@ class UnsignedViewTest {
 
     private View lastUnsigned() throws IOException {
         try (ReplicaLifecycle replica = start()) {
-            return replica.takeFirstEvent().lastUnsigned();
+            StoreGaps gaps =
+                    new CompatibleMinBft().gaps(replica.membership().config().epoch(), replica.takeFirstEvent());
+            View last = View.ZERO;
+            while (gaps.assumedBeginning(last.next()).isPresent()) {
+                last = last.next();
+            }
+            return last;
         }
     }
 

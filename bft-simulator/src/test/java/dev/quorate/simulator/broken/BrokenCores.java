@@ -8,9 +8,9 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.client.ClientProtocol;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.minbft.MinBftReplica;
 import dev.quorate.core.minbft.MinBftRules;
-import dev.quorate.core.minbft.MinParts;
 import dev.quorate.core.pbft.PbftParts;
 import dev.quorate.core.pbft.PbftReplica;
 import dev.quorate.core.pbft.PbftRules;
@@ -75,7 +75,7 @@ public final class BrokenCores {
     }
 
     /** Replicas of MinBFT with other parts. */
-    public static CoreFactory minbft(Supplier<MinParts> parts) {
+    public static CoreFactory minbft(Supplier<MinBftParts> parts) {
         return new CoreFactory() {
             @Override
             public ReplicaCore replica(
@@ -84,7 +84,7 @@ public final class BrokenCores {
                 if (config.protocol() != Protocol.MINBFT) {
                     return right;
                 }
-                MinParts broken = parts.get();
+                MinBftParts broken = parts.get();
                 return new ReplicaCore(
                         right.id(),
                         new MessageValidator(config, new MinBftRules(config, broken), usig.all()),

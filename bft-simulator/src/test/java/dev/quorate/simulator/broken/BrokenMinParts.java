@@ -6,7 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinPrepare;
-import dev.quorate.core.minbft.MinParts;
+import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.minbft.StreamStarts;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Window;
@@ -18,7 +18,7 @@ public final class BrokenMinParts {
     private BrokenMinParts() {}
 
     /** Two certificate quorums need not share a replica. */
-    public static final class SmallQuorum extends MinParts {
+    public static final class SmallQuorum extends MinBftParts {
         @Override
         public QuorumSystem quorums(ClusterConfig config) {
             QuorumSystem right = super.quorums(config);
@@ -27,7 +27,7 @@ public final class BrokenMinParts {
     }
 
     /** Nothing is certain before everybody has said it. */
-    public static final class Unanimity extends MinParts {
+    public static final class Unanimity extends MinBftParts {
         @Override
         public QuorumSystem quorums(ClusterConfig config) {
             QuorumSystem right = super.quorums(config);
@@ -36,7 +36,7 @@ public final class BrokenMinParts {
     }
 
     /** Executes what was executed before, once more. */
-    public static final class ForgetfulSessions extends MinParts {
+    public static final class ForgetfulSessions extends MinBftParts {
         @Override
         public SessionTable sessions(Limits limits) {
             return new BrokenParts.ForgetfulSessions().sessions(limits);
@@ -44,7 +44,7 @@ public final class BrokenMinParts {
     }
 
     /** A stream begins where whoever says most has it begin. */
-    public static final class AnybodysWord extends MinParts {
+    public static final class AnybodysWord extends MinBftParts {
         @Override
         public StreamStarts protocolState(ClusterConfig config) {
             return new StreamStarts(config, 1);
@@ -54,7 +54,7 @@ public final class BrokenMinParts {
     // --- what a correct replica says
 
     /** A message that is missing is left out. */
-    public static final class AcceptsGaps extends MinParts {
+    public static final class AcceptsGaps extends MinBftParts {
         @Override
         public boolean hasItsTurn(long counter, long next) {
             return true;
@@ -62,7 +62,7 @@ public final class BrokenMinParts {
     }
 
     /** A replica may go back to a view that it has left. */
-    public static final class GoesBack extends MinParts {
+    public static final class GoesBack extends MinBftParts {
         @Override
         public boolean leaves(View from, View to) {
             return true;
@@ -70,7 +70,7 @@ public final class BrokenMinParts {
     }
 
     /** What a replica votes for in a view that it has left, or not reached, counts. */
-    public static final class VotesInAnyView extends MinParts {
+    public static final class VotesInAnyView extends MinBftParts {
         @Override
         public boolean countsIn(View in, View view) {
             return true;
@@ -78,7 +78,7 @@ public final class BrokenMinParts {
     }
 
     /** A primary may propose for positions in any order. */
-    public static final class AnyOrder extends MinParts {
+    public static final class AnyOrder extends MinBftParts {
         @Override
         public boolean isInOrder(MinPrepare prepare, boolean continuesOrder) {
             return true;
@@ -86,7 +86,7 @@ public final class BrokenMinParts {
     }
 
     /** A primary need not propose what its view begins with. */
-    public static final class AnyBeginning extends MinParts {
+    public static final class AnyBeginning extends MinBftParts {
         @Override
         public boolean mayStand(MinPrepare prepare, boolean allowed) {
             return true;
@@ -96,7 +96,7 @@ public final class BrokenMinParts {
     // --- new views
 
     /** A view rests on the word of so few that none of them need know what was committed. */
-    public static final class FewLeft extends MinParts {
+    public static final class FewLeft extends MinBftParts {
         @Override
         public int left(QuorumSystem quorums) {
             return quorums.certificate() - 1;
@@ -104,7 +104,7 @@ public final class BrokenMinParts {
     }
 
     /** A view begins with what one replica has found. */
-    public static final class OneAccepts extends MinParts {
+    public static final class OneAccepts extends MinBftParts {
         @Override
         public int accepting(QuorumSystem quorums) {
             return 1;
@@ -112,7 +112,7 @@ public final class BrokenMinParts {
     }
 
     /** Of the candidates for a position, that of the lowest view counts. */
-    public static final class LowestViewWins extends MinParts {
+    public static final class LowestViewWins extends MinBftParts {
         @Override
         public boolean goesBefore(MinPrepare one, long counter, MinPrepare other, long otherCounter) {
             int byView = one.view().compareTo(other.view());
@@ -121,7 +121,7 @@ public final class BrokenMinParts {
     }
 
     /** Of the candidates of one view for a position, the last one counts. */
-    public static final class LastCounterWins extends MinParts {
+    public static final class LastCounterWins extends MinBftParts {
         @Override
         public boolean goesBefore(MinPrepare one, long counter, MinPrepare other, long otherCounter) {
             int byView = one.view().compareTo(other.view());
@@ -130,7 +130,7 @@ public final class BrokenMinParts {
     }
 
     /** A new primary rests on what it cannot propose. */
-    public static final class NamesWithoutBatches extends MinParts {
+    public static final class NamesWithoutBatches extends MinBftParts {
         @Override
         public boolean mayName(boolean canPropose) {
             return true;
@@ -140,7 +140,7 @@ public final class BrokenMinParts {
     // --- checkpoints
 
     /** Checkpoints of different states count together. */
-    public static final class AnyRoot extends MinParts {
+    public static final class AnyRoot extends MinBftParts {
         @Override
         public boolean agree(Checkpoint one, Checkpoint other) {
             return true;
@@ -148,7 +148,7 @@ public final class BrokenMinParts {
     }
 
     /** A replica names the end of what it has handled, whatever that concerns. */
-    public static final class NothingConcerns extends MinParts {
+    public static final class NothingConcerns extends MinBftParts {
         @Override
         public boolean concerns(SequenceNumber vote, SequenceNumber stable) {
             return false;
@@ -156,7 +156,7 @@ public final class BrokenMinParts {
     }
 
     /** As {@link BrokenParts.NoEnd}. */
-    public static final class NoEnd extends MinParts {
+    public static final class NoEnd extends MinBftParts {
         @Override
         public EpochEnd epochEnd(ClusterConfig config, Window window) {
             return new BrokenParts.NoEnd().epochEnd(config, window);
@@ -164,7 +164,7 @@ public final class BrokenMinParts {
     }
 
     /** As {@link BrokenParts.NewSessions}. */
-    public static final class NewSessions extends MinParts {
+    public static final class NewSessions extends MinBftParts {
         @Override
         public SessionTable sessions(Limits limits) {
             return new BrokenParts.NewSessions().sessions(limits);

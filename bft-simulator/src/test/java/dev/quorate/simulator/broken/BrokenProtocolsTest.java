@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorate.core.Protocol;
-import dev.quorate.core.minbft.MinParts;
+import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.node.CoreFactory;
@@ -71,7 +71,7 @@ final class BrokenProtocolsTest {
                 onMinBft("no retransmission", 1, BrokenCores.withoutRetransmission()));
     }
 
-    private static Arguments minbft(String name, int seed, Supplier<MinParts> parts) {
+    private static Arguments minbft(String name, int seed, Supplier<MinBftParts> parts) {
         return onMinBft(name, seed, BrokenCores.minbft(parts));
     }
 

@@ -3,7 +3,6 @@ package dev.quorate.core.smr.replica;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.View;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.StableCertificate;
@@ -13,6 +12,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -111,7 +111,7 @@ public final class Departure {
                             past.apply(next),
                             amnesic,
                             !amnesic,
-                            View.ZERO,
+                            new TreeMap<>(),
                             parts.carryover())));
             done = true;
         }

@@ -1,13 +1,16 @@
 package dev.quorate.core.minbft;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
@@ -18,9 +21,9 @@ import java.util.function.Supplier;
 
 /**
  * The rules on which other replicas rely, one method for each. Simulations and tests replace one of them by a broken version to
- * see that a checker notices. Production code uses them as they are.
+ * see that a checker notices. Production code changes none of the rules.
  */
-public class MinParts extends CommonParts {
+public class MinBftParts extends CommonParts {
     /** Streams start where {@code f+1} replicas say, so that a correct one does. */
     @Override
     public StreamStarts protocolState(ClusterConfig config) {
@@ -43,6 +46,16 @@ public class MinParts extends CommonParts {
             Effects effects,
             Supplier<Mode> mode) {
         return new MinCheckpoints(this, self, quorum, sealer, window, end, effects, mode);
+    }
+
+    /** Whether a batch may hold a replica's message of this type. */
+    public boolean orders(MessageType type) {
+        return type == MessageType.REJOIN || type == MessageType.MIN_STARTS;
+    }
+
+    /** What the store lacks from which a replica resumes. */
+    public StoreGaps gaps(Epoch epoch, Event.Recovered memory) {
+        return StoreGaps.NONE;
     }
 
     // --- which messages count

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  *
  * <p>Bound: for each view since the last stable checkpoint one proposal with its batch, and {@code n} votes.
  */
-final class MinSlot {
+final class MinBftSlot {
     /** What happened here in one view. */
     static final class InView {
         /** The primary's PREPARE; null until it was handled. */
@@ -48,7 +48,7 @@ final class MinSlot {
     /** What is committed here; null before. */
     Digest decided;
 
-    MinSlot(SequenceNumber sequenceNumber) {
+    MinBftSlot(SequenceNumber sequenceNumber) {
         this.sequenceNumber = sequenceNumber;
     }
 
