@@ -1,5 +1,6 @@
 package dev.quorate.monitor;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
@@ -195,12 +196,9 @@ class MonitorTest {
         }
     }
 
-    private String awaitJson(Dashboard dashboard, String part) throws IOException, InterruptedException {
-        String json = "";
-        while (!json.contains(part)) {
-            json = get(dashboard.address(), "/cluster.json").body();
-        }
-        return json;
+    private String awaitJson(Dashboard dashboard, String part) {
+        return eventually()
+                .until(() -> get(dashboard.address(), "/cluster.json").body(), json -> json.contains(part));
     }
 
     /** The names of metrics in the starter's dashboard for Grafana, and in the manual. */

@@ -9,6 +9,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Replica;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Program;
+import dev.quorate.testing.Patience;
 import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -103,7 +104,7 @@ class OperatorCommandTest {
                 .endsWith("When the replicas run:%n  quorate status %s%n".formatted(folder));
         String cluster = folder.toString();
         try (Replica replica = new ClusterFolder(folder).start(0, new Nothing())) {
-            Ended status = run(new OperatorCommand(), "status", cluster);
+            Ended status = run(new OperatorCommand(), "status", cluster, "--timeout", "" + Patience.LIMIT.toSeconds());
             assertThat(status.out()).contains("1 of 1 replicas answered");
             assertThat(status.exitCode()).isZero();
             Ended set = run(new OperatorCommand(), "limits", "set", cluster, "pipelineDepth=9");

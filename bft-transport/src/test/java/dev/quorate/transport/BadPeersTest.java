@@ -28,6 +28,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -62,6 +64,11 @@ class BadPeersTest {
     @AfterEach
     void close() {
         replica.close();
+    }
+
+    /** Connects again if a busy machine has missed the short timeout that the test has set. */
+    private static TestPeer inTime(Callable<TestPeer> connect) {
+        return eventually().ignoreExceptionsInstanceOf(IOException.class).until(connect, Objects::nonNull);
     }
 
     private int port() {
@@ -245,7 +252,7 @@ class BadPeersTest {
     void x5SlowHandshakeTimesOut() throws IOException {
         restart(ReplicaRig.withHandshakes(limits(), Duration.ofSeconds(2), 100));
         try (TestPeer silent = TestPeer.plain(port());
-                TestPeer withoutHello = TestPeer.tls(port(), cluster.client(1))) {
+                TestPeer withoutHello = inTime(() -> TestPeer.tls(port(), cluster.client(1)))) {
             silent.awaitClosed();
             withoutHello.awaitClosed();
         }
@@ -344,7 +351,7 @@ class BadPeersTest {
     @DisplayName("X5 A peer that went silent is let go")
     void x5SilentPeerIsLetGo() throws IOException {
         restart(ReplicaRig.withIdle(limits(), Duration.ofMillis(50), Duration.ofMillis(300)));
-        try (TestPeer peer = client(1)) {
+        try (TestPeer peer = inTime(() -> client(1))) {
             // It gets keep-alives, and answers none.
             peer.awaitClosed();
         }

@@ -161,9 +161,9 @@ final class Experiment {
     static ReplicaId awaitPrimary(LocalCluster cluster, BftClient client, ReplicaId... dead)
             throws InterruptedException {
         while (true) {
-            for (ReplicaStatus status :
-                    StatusProbe.ask(client, Duration.ofMillis(50)).values()) {
-                long same = StatusProbe.ask(client, Duration.ofMillis(50)).values().stream()
+            Collection<ReplicaStatus> answers = StatusProbe.ask(client, ROUND).values();
+            for (ReplicaStatus status : answers) {
+                long same = answers.stream()
                         .filter(other -> other.view().equals(status.view()))
                         .count();
                 if (!List.of(dead).contains(status.primary())

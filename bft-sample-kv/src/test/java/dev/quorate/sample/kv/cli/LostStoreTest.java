@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv.cli;
 
+import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
@@ -46,8 +47,12 @@ class LostStoreTest {
     }
 
     private static void assertStatusWithoutOne(LocalCluster cluster) {
-        Cli.Ended status = Cli.run("status", cluster.folder().path().toString(), "--timeout", "3");
         int left = cluster.config().n() - 1;
+        // The command waits for the dead replica until its timeout, so that is short. A live one may miss it, too.
+        Cli.Ended status = eventually()
+                .until(
+                        () -> Cli.run("status", cluster.folder().path().toString(), "--timeout", "3"),
+                        ended -> ended.out().contains(left + " of " + (left + 1)));
         assertThat(status.out())
                 .contains("%d of %d replicas answered; %d are needed to go on"
                         .formatted(left, left + 1, left + 1 - cluster.config().f()));

@@ -115,7 +115,7 @@ class UsigsTest {
                 cluster.start();
                 cluster.awaitReady(kv.bft());
             }
-            Cli.Ended status = Cli.run("status", folder.path().toString(), "--timeout", "60");
+            Cli.Ended status = Cli.run("status", folder.path().toString());
             assertThat(status.out()).contains("3 of 3 replicas answered, 0 of them vote; 2 are needed to go on");
             assertThat(status.exitCode()).isEqualTo(1);
         }
