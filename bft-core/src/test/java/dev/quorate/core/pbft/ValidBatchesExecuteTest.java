@@ -76,7 +76,8 @@ class ValidBatchesExecuteTest {
         if (inLaterEpoch) {
             renew();
         }
-        Random random = new Random(new Random(seed).nextLong() + protocol.ordinal() + (inLaterEpoch ? 2 : 0));
+        Random random =
+                new Random(new Random(seed).nextLong() + (protocol == Protocol.PBFT ? 0 : 1) + (inLaterEpoch ? 2 : 0));
         HostileBatches batches = new HostileBatches(random, keys, checkpoints);
 
         for (int i = 0; i < BATCHES && !hasEpochEnded(); i++) {

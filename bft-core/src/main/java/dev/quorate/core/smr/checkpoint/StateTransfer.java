@@ -89,7 +89,7 @@ public final class StateTransfer {
     /** The part numbers of the chunks not yet requested; only the first of identical chunks. */
     private final NavigableSet<Integer> missing = new TreeSet<>();
     /** The chunks of this transfer and of earlier, unfinished ones. */
-    private final SortedMap<Digest, Bytes> chunks = new TreeMap<>();
+    private final NavigableMap<Digest, Bytes> chunks = new TreeMap<>();
     /** The parts that were asked for and are not there. */
     private final NavigableMap<Integer, Inquiry> asked = new TreeMap<>();
     /** The tick since which each peer has been silent. */

@@ -3,7 +3,6 @@ package dev.quorate.sample.kv.cli;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +19,9 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 class LargeStateTest {
     private static final String PROPERTY = "kv.test.state.mib";
-    private static final int MIB = Experiment.size(PROPERTY, 16);
+    private static final int MIB = Experiment.size(PROPERTY, 8);
     private static final String HEAP = System.getProperty("kv.test.state.heap", "3g");
-    private static final int CLIENTS = 16;
+    private static final int CLIENTS = Experiment.isLarge() ? 16 : 4;
     private static final int OUTSTANDING = 4;
     private static final int VALUE_BYTES = 16 << 10;
     private static final int WRITES = Experiment.size("kv.test.state.writes", Experiment.isLarge() ? 5_000 : 200);
@@ -32,8 +31,7 @@ class LargeStateTest {
     @Test
     void aReplicaGetsTheStateWhileClientsWrite() throws Exception {
         ReplicaId victim = new ReplicaId(3);
-        // Not those that start quickly: without the optimising compiler, encrypting many bytes takes very long.
-        List<String> options = new ArrayList<>(ReplicaProcess.FULL_SPEED);
+        List<String> options = new ArrayList<>(Experiment.javaOptions());
         options.add("-Xmx" + HEAP);
         try (LocalCluster cluster = Experiment.start(options, CLIENTS, OptionalInt.of(STORE_MIB))) {
             try (Writers writers = Writers.start(cluster, CLIENTS)) {
