@@ -15,7 +15,7 @@ public interface Platform {
     /** Providers from the class path, the real protocols, files and a log. */
     Platform PRODUCTION = new Platform() {};
 
-    /** @throws IllegalArgumentException if there is none of that name */
+    /** The provider of that name. Throws {@link IllegalArgumentException} if there is none. */
     default UsigProvider usigProvider(String name) {
         return UsigProvider.named(name);
     }

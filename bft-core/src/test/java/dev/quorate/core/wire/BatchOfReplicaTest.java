@@ -16,11 +16,11 @@ import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Signed;
-import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.minbft.MinBftRules;
@@ -48,7 +48,7 @@ class BatchOfReplicaTest {
             .ui();
 
     /** @param view in which replica 3 is said to have been */
-    private Verified<Stable> stable(int signers, long view) {
+    private Verified<MinStarts> starts(int signers, long view) {
         StreamPosition position = new StreamPosition(9, Optional.of(new StreamPosition.Left(new View(view), left)));
         List<StreamPosition> streams = new ArrayList<>(Collections.nCopies(3, StreamPosition.FIRST));
         streams.add(position);
@@ -57,16 +57,17 @@ class BatchOfReplicaTest {
             checkpoints.add(WireFixture.signed(
                     i, new Checkpoint(replica(i), new SequenceNumber(256), WireFixture.DIGEST, streams)));
         }
-        return CLUSTER.replicaSealer(0).seal(new Stable(replica(0), new StableCertificate(checkpoints)));
+        return CLUSTER.replicaSealer(0).seal(new MinStarts(replica(0), new StableCertificate(checkpoints)));
     }
 
     /** The first CHECKPOINT has the signature of the second. */
-    private static Bytes forged(Verified<Stable> stable) {
+    private static Bytes forged(Verified<MinStarts> starts) {
         List<Signed<Checkpoint>> checkpoints =
-                new ArrayList<>(stable.message().certificate().checkpoints());
+                new ArrayList<>(starts.message().certificate().checkpoints());
         checkpoints.set(
                 0, new Signed<>(checkpoints.get(0).message(), checkpoints.get(1).signature()));
-        return seal(new Stable(replica(0), new StableCertificate(checkpoints))).frame();
+        return seal(new MinStarts(replica(0), new StableCertificate(checkpoints)))
+                .frame();
     }
 
     private Validation validate(Message message) {
@@ -107,10 +108,10 @@ class BatchOfReplicaTest {
     @Test
     void aBatchHoldsACertificateOfAQuorumOrMore() {
         for (int signers : new int[] {3, 4}) {
-            Verified<Stable> stable = stable(signers, 2);
-            Batch batch = accepted(Batches.of(stable));
+            Verified<MinStarts> starts = starts(signers, 2);
+            Batch batch = accepted(Batches.of(starts));
 
-            assertThat(batch.ofReplica()).contains(stable.message());
+            assertThat(batch.ofReplica()).contains(starts.message());
             assertThat(batch.rejoin()).isEmpty();
         }
     }
@@ -119,16 +120,16 @@ class BatchOfReplicaTest {
     @DisplayName("P2 what no replica has signed, or too few have, is no batch")
     void p2ForgedOnesAreRejected() {
         requireRejected(MessageCodec.encode(rejoin.envelope().with(Bytes.wrap(new byte[64]))));
-        requireRejected(forged(stable(3, 2)));
-        requireRejected(stable(2, 2).frame());
-        requireRejected(stable(3, 4).frame()); // The UI is for a VIEW-CHANGE to view 2.
+        requireRejected(forged(starts(3, 2)));
+        requireRejected(starts(2, 2).frame());
+        requireRejected(starts(3, 4).frame()); // The UI is for a VIEW-CHANGE to view 2.
     }
 
     @Test
     @DisplayName("X3 it stands alone")
     void x3ItStandsAlone() {
         Bytes request = request(1, 1, "transfer 5 to Ada").frame();
-        for (Bytes one : List.of(rejoin.frame(), stable(3, 2).frame())) {
+        for (Bytes one : List.of(rejoin.frame(), starts(3, 2).frame())) {
             requireRejected(one, request);
             requireRejected(request, one);
             requireRejected(one, one);

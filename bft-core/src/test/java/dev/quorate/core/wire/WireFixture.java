@@ -103,6 +103,11 @@ final class WireFixture {
         private final MessageRules minbft = new MinBftRules(MINBFT);
 
         @Override
+        public boolean orders(MessageType type) {
+            return minbft.orders(type);
+        }
+
+        @Override
         public Optional<RejectionReason> violation(Message message) {
             boolean ofMinBft = message.type().name().startsWith("MIN_") || message.type() == MessageType.FETCH_LOG;
             return (ofMinBft ? minbft : pbft).violation(message);
