@@ -42,7 +42,9 @@ public interface Replica extends AutoCloseable {
     boolean isRunning();
 
     /**
-     * Stops the replica, and waits up to 30 seconds for its threads. If the service or the listener has not returned by
+     * Stops the replica. It first waits up to 10 seconds for a checkpoint, if a quorum is connected and the calling
+     * thread is not interrupted, so that its next start
+     * has nothing to replay. Then it waits up to 30 seconds for its threads. If the service or the listener has not returned by
      * then, this method logs a warning and returns; a thread that still uses the store or the USIG keeps them locked
      * until the process ends. Further calls do nothing.
      */

@@ -36,7 +36,9 @@ public enum MessageType {
     MIN_ACCEPT(30, Sender.REPLICA, Proof.SIGNATURE),
     MIN_BEGIN(31, Sender.REPLICA, Proof.CHANNEL),
     MIN_PAST(32, Sender.REPLICA, Proof.UI),
-    MIN_STARTS(33, Sender.REPLICA, Proof.CHANNEL);
+    MIN_STARTS(33, Sender.REPLICA, Proof.CHANNEL),
+    RESULTS(34, Sender.REPLICA, Proof.CHANNEL),
+    REQ_CHECKPOINT(35, Sender.REPLICA, Proof.CHANNEL);
 
     /** Who sends a type of message. */
     public enum Sender {

@@ -26,6 +26,10 @@ public interface MessageVisitor<R> {
 
     R visit(BatchBody batchBody);
 
+    R visit(Results results);
+
+    R visit(ReqCheckpoint reqCheckpoint);
+
     R visit(FetchState fetchState);
 
     R visit(StatePart statePart);

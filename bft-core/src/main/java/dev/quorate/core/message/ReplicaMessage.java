@@ -16,6 +16,8 @@ public sealed interface ReplicaMessage extends Message
                 FetchCommitted,
                 FetchBatch,
                 BatchBody,
+                Results,
+                ReqCheckpoint,
                 FetchState,
                 StatePart,
                 Reply,

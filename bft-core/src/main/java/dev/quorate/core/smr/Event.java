@@ -80,6 +80,9 @@ public sealed interface Event {
      */
     record Started(Bytes secret) implements Event {}
 
+    /** The replica is about to be closed. It goes on working, and reports {@link Notice.ReadyToStop} when that is safe. */
+    record Stopping() implements Event {}
+
     /** This replica's USIG has begun a new epoch, as {@link Effect.RenewUsig} asked for. */
     record UsigRenewed(UsigIdentity identity) implements Event {}
 

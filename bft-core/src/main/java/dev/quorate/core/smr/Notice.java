@@ -94,6 +94,9 @@ public sealed interface Notice {
     /** The state at a stable checkpoint, as fetched, is this replica's own now. */
     record StateTransferFinished(SequenceNumber stable) implements Notice {}
 
+    /** The answer to {@link Event.Stopping}: a restart would replay nothing that was ordered until then. */
+    record ReadyToStop(SequenceNumber stable) implements Notice {}
+
     /** The others have discarded what this replica would need next: it cannot follow by retransmission. */
     record FellBehind(SequenceNumber executed, SequenceNumber stable) implements Notice {}
 }

@@ -44,6 +44,11 @@ public final class Window {
         return sequenceNumber.value() % interval == 0;
     }
 
+    /** The first checkpoint at or above {@code at}. */
+    public SequenceNumber checkpointAtOrAbove(SequenceNumber at) {
+        return at.plus(Math.floorMod(-at.value(), interval));
+    }
+
     /** How many checkpoints a window holds: {@code L/K}. */
     public int checkpoints() {
         return (int) (length / interval);

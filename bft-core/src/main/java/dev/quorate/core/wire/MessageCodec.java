@@ -32,10 +32,12 @@ import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
@@ -137,6 +139,8 @@ final class MessageCodec {
                             new SequenceNumber(number(
                                     Wire.FetchCommitted.parseFrom(payload).getAfter())));
                 case FETCH_BATCH -> fetchBatch(envelope.sender(), Wire.FetchBatch.parseFrom(payload));
+                case RESULTS -> results(envelope.sender(), Wire.Results.parseFrom(payload));
+                case REQ_CHECKPOINT -> reqCheckpoint(envelope.sender(), Wire.ReqCheckpoint.parseFrom(payload));
                 case FETCH_STATE -> fetchState(envelope.sender(), Wire.FetchState.parseFrom(payload));
                 case STATE_PART -> statePart(envelope.sender(), Wire.StatePart.parseFrom(payload));
                 case BATCH_BODY -> batchBody(envelope.sender(), Wire.BatchBody.parseFrom(payload));
@@ -271,6 +275,15 @@ final class MessageCodec {
                 number(wire.getReplaces()),
                 own(wire.getNonce()),
                 own(wire.getUsig()));
+    }
+
+    private static Results results(int sender, Wire.Results wire) {
+        return new Results(
+                new ReplicaId(sender), new SequenceNumber(number(wire.getSequenceNumber())), digest(wire.getDigest()));
+    }
+
+    private static ReqCheckpoint reqCheckpoint(int sender, Wire.ReqCheckpoint wire) {
+        return new ReqCheckpoint(new ReplicaId(sender), new SequenceNumber(number(wire.getSequenceNumber())));
     }
 
     private static FetchBatch fetchBatch(int sender, Wire.FetchBatch wire) {

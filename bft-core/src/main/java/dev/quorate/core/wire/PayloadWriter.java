@@ -35,8 +35,10 @@ import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
@@ -194,6 +196,21 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
     public MessageLite visit(FetchCommitted fetchCommitted) {
         return Wire.FetchCommitted.newBuilder()
                 .setAfter(fetchCommitted.after().value())
+                .build();
+    }
+
+    @Override
+    public MessageLite visit(Results results) {
+        return Wire.Results.newBuilder()
+                .setSequenceNumber(results.sequenceNumber().value())
+                .setDigest(MessageCodec.share(results.digest()))
+                .build();
+    }
+
+    @Override
+    public MessageLite visit(ReqCheckpoint reqCheckpoint) {
+        return Wire.ReqCheckpoint.newBuilder()
+                .setSequenceNumber(reqCheckpoint.sequenceNumber().value())
                 .build();
     }
 

@@ -59,7 +59,7 @@ final class Shapes {
     static final WireShape SIGNED_VIEW_CHANGE = new WireShape(UINT32, BYTES, BYTES);
     static final WireShape PROPOSAL = new WireShape(BYTES, BYTES);
 
-    private static final WireShape REQ_VIEW_CHANGE = new WireShape(UINT64);
+    private static final WireShape ONE_NUMBER = new WireShape(UINT64);
     private static final WireShape REJOIN = new WireShape(UINT64, UINT64, BYTES, BYTES);
     private static final WireShape NEW_VIEW = new WireShape(UINT64, REPEATED_BYTES, UINT64, REPEATED_BYTES);
     private static final WireShape FETCH_COMMITTED = new WireShape(UINT64);
@@ -82,14 +82,14 @@ final class Shapes {
             case STATUS -> STATUS;
             case INSPECT -> INSPECT;
             case INSPECTION -> INSPECTION;
-            case REQ_VIEW_CHANGE -> REQ_VIEW_CHANGE;
+            case REQ_VIEW_CHANGE, REQ_CHECKPOINT -> ONE_NUMBER;
             case VIEW_CHANGE -> VIEW_CHANGE;
             case NEW_VIEW -> NEW_VIEW;
             case FETCH_COMMITTED -> FETCH_COMMITTED;
             case COMMITTED -> COMMITTED;
             case FETCH_STATE -> FETCH_STATE;
             case STATE_PART -> STATE_PART;
-            case FETCH_BATCH, BATCH_BODY -> BATCH_REFERENCE;
+            case FETCH_BATCH, BATCH_BODY, RESULTS -> BATCH_REFERENCE;
             case STABLE, MIN_STARTS -> STABLE_CERTIFICATE;
             case HANDOVER -> HANDOVER;
             case MIN_PREPARE -> MIN_PREPARE;

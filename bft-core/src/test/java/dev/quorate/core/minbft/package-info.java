@@ -128,7 +128,7 @@
  *     - OrderingTest#o1WhatTheOthersHaveCommittedIsVotedForWhateverItsTime
  * F29 An old REJOIN with a high epoch is ordered later
  *     - impossible: as B12
- *     - OpenUsigTest#aNewUsigThatTheNextEpochDoesNotKnowIsRenewedAgain
+ *     - OwnUsigTest#aNewUsigThatTheNextEpochDoesNotKnowIsRenewedAgain
  * F30 A store has messages of USIGs that its replica has forgotten
  *     - impossible: only stored messages of the current epoch count, and its configuration names all USIGs
  * F31 A replica keeps its own VIEW-CHANGE from a forgotten life

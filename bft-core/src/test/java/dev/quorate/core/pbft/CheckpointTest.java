@@ -60,6 +60,7 @@ class CheckpointTest {
         assertThat(step.effects())
                 .filteredOn(effect -> !(effect instanceof Effect.SendToClient) && !(effect instanceof Effect.Report))
                 .satisfiesExactly(
+                        results -> assertThat(results).isInstanceOf(Effect.Persist.class),
                         first -> assertThat(first).isInstanceOf(Effect.TakeSnapshot.class),
                         second -> assertThat(second).isInstanceOf(Effect.Execute.class));
     }
@@ -126,6 +127,7 @@ class CheckpointTest {
         backup.on(checkpoint(3, 2, OTHER_ROOT))
                 .reports(Notice.Diverged.class)
                 .discardsBelow(2)
+                .voidsResults()
                 .nothingElse();
         backup.on(prePrepare(0, 3, batch(backup.request(0, 3, "3")))).nothingElse();
     }
@@ -190,7 +192,10 @@ class CheckpointTest {
         execute(1);
         order(2).whatever();
         backup.executed(2, "r").whatever();
-        backup.snapshotTaken(2, "state").reports(Notice.Diverged.class).nothingElse();
+        backup.snapshotTaken(2, "state")
+                .reports(Notice.Diverged.class)
+                .voidsResults()
+                .nothingElse();
         backup.on(TICK);
         assertThat(backup.effects())
                 .noneMatch(effect ->
@@ -279,10 +284,12 @@ class CheckpointTest {
         Verified<Request> second = backup.request(1, 1, "a");
         order(2, batch(first, second)).executes(2, "2", "a").nothingElse();
         backup.executed(2, "r")
+                .persistsResults(2)
                 .replies(first.message().id(), Result.ok(bytes("r")))
                 .nothingElse();
         assertThat(backup.status().executed().value()).isEqualTo(1);
         backup.executed(2, "s")
+                .persistsResults(2)
                 .replies(second.message().id(), Result.ok(bytes("s")))
                 .whatever();
         assertThat(backup.status().executed().value()).isEqualTo(2);
@@ -292,7 +299,7 @@ class CheckpointTest {
     @Test
     void aServiceThatReportsMoreThanItWasAskedForStopsTheReplica() {
         order(1).whatever();
-        backup.executed(1, "r", "s").halts();
+        backup.executed(1, "r", "s").persistsResults(1).halts();
     }
 
     @Test

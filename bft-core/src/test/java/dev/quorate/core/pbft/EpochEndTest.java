@@ -67,6 +67,7 @@ class EpochEndTest {
         order(1, batch(first, change(2), last)).executes(1, "one", "three").nothingElse();
 
         backup.executed(1, "1", "3")
+                .persistsResults(1)
                 .replies(first.message().id(), Result.ok(bytes("1")))
                 .replies(change(2).message().id(), Result.ok(bytes("")))
                 .replies(last.message().id(), Result.ok(bytes("3")))

@@ -219,6 +219,12 @@ public final class LoopbackCluster {
         replicas.get(replica).handle(new Event.PeerConnected(new ReplicaId(peer)));
     }
 
+    /** A replica is about to be closed. */
+    public void prepareToStop(int replica) {
+        replicas.get(replica).handle(new Event.Stopping());
+        run();
+    }
+
     public interface Loss {
         boolean loses(int from, int to, Message message);
     }

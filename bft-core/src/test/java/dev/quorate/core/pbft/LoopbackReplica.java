@@ -207,8 +207,8 @@ final class LoopbackReplica {
         } else if (effect instanceof Effect.RenewUsig renew) {
             await(() -> handle(lifecycle.renew(renew)), () -> {});
         } else if (effect instanceof Effect.EndEpoch end) {
-            cluster.ended(number, end.handover());
-            await(() -> lifecycle.nextEpoch(end), this::enter);
+            await(() -> lifecycle.nextEpoch(end), () -> cluster.ended(number, end.handover()));
+            enter();
         } else if (effect instanceof Effect.Report report) {
             cluster.report(report.notice());
         } else if (effect instanceof Effect.Halt halt) {

@@ -66,6 +66,7 @@ class NormalCaseTest {
         backup.on(commit(0, 0, 1, batch)).nothingElse();
         backup.on(commit(2, 0, 1, batch)).executes(1, "a").nothingElse();
         backup.executed(1, "result")
+                .persistsResults(1)
                 .replies(backup.request(0, 1, "a").message().id(), Result.ok(bytes("result")))
                 .nothingElse();
     }

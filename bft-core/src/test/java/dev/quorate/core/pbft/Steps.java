@@ -3,6 +3,7 @@ package dev.quorate.core.pbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
@@ -15,6 +16,7 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.Read;
@@ -31,6 +33,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.state.TestImages;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -170,6 +173,20 @@ final class Steps {
                         .seal(message)
                         .frame());
         return this;
+    }
+
+    /** The digest of the results at a position is stored. */
+    Steps persistsResults(long at) {
+        Effect.Persist record = next(Effect.Persist.class, "persisting the results at " + at);
+        assertThat(record.sequenceNumber()).isEqualTo(seq(at));
+        assertThat(Envelope.unverified(record.record()).map(Envelope::type)).contains(MessageType.RESULTS);
+        return this;
+    }
+
+    /** The stored digests of results are declared void, by a record that outlives them. */
+    Steps voidsResults() {
+        return persistsResults(
+                status().stable().value() + cluster.config().limits().get(Limit.WINDOW));
     }
 
     /** A checkpoint became stable: its proof is kept, and what is below it goes. */

@@ -51,10 +51,12 @@ import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
@@ -145,6 +147,8 @@ final class WireFixture {
                 new Committed(replica(1), new SequenceNumber(257), List.of(DIGEST, Digest.sha256(Bytes.EMPTY))),
                 new FetchCommitted(replica(1), new SequenceNumber(256)),
                 new FetchBatch(replica(1), new SequenceNumber(257), DIGEST),
+                new Results(replica(1), new SequenceNumber(257), DIGEST),
+                new ReqCheckpoint(replica(2), new SequenceNumber(5)),
                 new FetchState(replica(1), new SequenceNumber(256), 3),
                 new StatePart(replica(1), new SequenceNumber(256), 3, text("chunk")),
                 new BatchBody(replica(1), new SequenceNumber(257), batch(request(0, 1, "a"))),

@@ -25,10 +25,12 @@ import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
@@ -90,6 +92,10 @@ final class WireGenerators {
                 Combinators.combine(replicas(), sequenceNumbers()).as(FetchCommitted::new);
             case FETCH_BATCH ->
                 Combinators.combine(replicas(), sequenceNumbers(), digests()).as(FetchBatch::new);
+            case RESULTS ->
+                Combinators.combine(replicas(), sequenceNumbers(), digests()).as(Results::new);
+            case REQ_CHECKPOINT ->
+                Combinators.combine(replicas(), sequenceNumbers()).as(ReqCheckpoint::new);
             case BATCH_BODY ->
                 Combinators.combine(replicas(), sequenceNumbers(), batches()).as(BatchBody::new);
             case FETCH_STATE ->

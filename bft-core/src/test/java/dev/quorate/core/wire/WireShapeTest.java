@@ -55,6 +55,8 @@ class WireShapeTest {
                     case COMMITTED -> Wire.Committed.getDescriptor();
                     case FETCH_COMMITTED -> Wire.FetchCommitted.getDescriptor();
                     case FETCH_BATCH -> Wire.FetchBatch.getDescriptor();
+                    case RESULTS -> Wire.Results.getDescriptor();
+                    case REQ_CHECKPOINT -> Wire.ReqCheckpoint.getDescriptor();
                     case FETCH_STATE -> Wire.FetchState.getDescriptor();
                     case STATE_PART -> Wire.StatePart.getDescriptor();
                     case BATCH_BODY -> Wire.BatchBody.getDescriptor();

@@ -13,6 +13,8 @@ import dev.quorate.transport.thread.TimerQueue;
 import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +27,18 @@ final class EpochRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(EpochRuntime.class);
     private static final long STATUS_TIMEOUT_MILLIS = 1000;
 
+    /** How long a replica that stops waits for a checkpoint without a quorum: the last votes may be in its queues. */
+    private static final long WITHOUT_QUORUM_MILLIS = 200;
+
     private final ReplicaLifecycle lifecycle;
     private final ReplicaLifecycle.Current current;
     private final ReplicaLoop loop;
     private final ResultFlow results;
     private final ReplicaNetwork network;
     private final EffectApplier applier;
+
+    /** Opens when the protocol is ready to stop, or has ended. */
+    private final CountDownLatch mayStop = new CountDownLatch(1);
 
     /** For the replica thread. */
     private Optional<Effect.EndEpoch> end = Optional.empty();
@@ -62,6 +70,9 @@ final class EpochRuntime {
                     @Override
                     public void report(Notice notice) {
                         reports.notices().accept(notice);
+                        if (notice instanceof Notice.ReadyToStop) {
+                            mayStop.countDown();
+                        }
                     }
 
                     @Override
@@ -123,7 +134,28 @@ final class EpochRuntime {
             return end;
         } finally {
             results.end();
+            mayStop.countDown();
         }
+    }
+
+    /**
+     * Lets the protocol reach a checkpoint, so that a restart has nothing to replay.
+     *
+     * @return false if there was none in time, or too few replicas are connected for one
+     */
+    boolean prepareToStop(long timeoutMillis) throws InterruptedException {
+        ClusterConfig config = membership().config();
+        loop.post(new Work.Happened(new Event.Stopping()), true);
+        for (long left = timeoutMillis; left > 0; left -= WITHOUT_QUORUM_MILLIS) {
+            boolean hasQuorum =
+                    network.connected().size() + 1 >= config.protocol().quorum(config.n());
+            if (mayStop.await(WITHOUT_QUORUM_MILLIS, TimeUnit.MILLISECONDS)) {
+                return true;
+            } else if (!hasQuorum) {
+                break;
+            }
+        }
+        return false;
     }
 
     /** Has {@link #run} return soon. */

@@ -10,6 +10,7 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.metrics.ReplicaMetrics;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class NettyReplica implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(NettyReplica.class);
     private static final long STOP_TIMEOUT_MILLIS = 5000;
+    private static final long CHECKPOINT_TIMEOUT_MILLIS = 10_000;
 
     private final ReplicaLifecycle lifecycle;
     private final Function<ClusterConfig, TransportLimits> limits;
@@ -175,12 +177,32 @@ public final class NettyReplica implements Replica {
 
     @Override
     public void close() {
+        awaitCheckpoint();
         stop();
         release();
         reports.awaitListener(STOP_TIMEOUT_MILLIS);
     }
 
     // --- the end
+
+    /** A store that keeps nothing has nothing to replay. The replica's own threads cannot wait for its work. */
+    private void awaitCheckpoint() {
+        boolean replays = lifecycle.durability().orElse(Durability.MEMORY) != Durability.MEMORY;
+        Thread caller = Thread.currentThread();
+        if (!replays || !isRunning() || caller.isInterrupted() || caller == thread || service.isCurrentThread()) {
+            return;
+        }
+        try {
+            if (!epoch.prepareToStop(CHECKPOINT_TIMEOUT_MILLIS)) {
+                LOG.info(
+                        "{} stops without a last checkpoint, and will replay its log: start it with the same version of"
+                                + " its service",
+                        id());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
 
     /** Ends the threads, and releases everything. Waits a bounded time, also if another thread is doing that. */
     private void release() {

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 
 /**
  * A replica's connections to the other replicas and to clients in one epoch. As an {@link Acceptor} it is called by event loops, as
@@ -275,16 +276,18 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
 
     // --- on any thread
 
+    /** The replicas to which there is a connection. */
+    List<ReplicaId> connected() {
+        return IntStream.range(0, replicas.length())
+                .filter(id -> replicas.get(id) != null)
+                .mapToObj(ReplicaId::new)
+                .toList();
+    }
+
     @Override
     public ReplicaStatus describe(ProtocolStatus status) {
         // Before the total, which is then at least as large whatever is counted meanwhile.
         long surplus = rejections.surplus();
-        List<ReplicaId> connected = new ArrayList<>();
-        for (int id = 0; id < replicas.length(); id++) {
-            if (replicas.get(id) != null) {
-                connected.add(new ReplicaId(id));
-            }
-        }
         return new ReplicaStatus(
                 core.id(),
                 status.view(),
@@ -293,7 +296,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 status.executed(),
                 status.stable(),
                 status.pendingRequests(),
-                connected,
+                connected(),
                 clients.clients(),
                 rejections.total() - surplus,
                 surplus,

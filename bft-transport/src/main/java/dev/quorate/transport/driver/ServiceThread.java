@@ -224,6 +224,10 @@ final class ServiceThread {
         }
     }
 
+    boolean isCurrentThread() {
+        return thread == Thread.currentThread();
+    }
+
     /** Bars the service's threads from the store. Returns whether they have stopped using it. */
     boolean leaveStore(long timeoutMillis) throws InterruptedException {
         return storeUse.end(timeoutMillis);
@@ -235,7 +239,7 @@ final class ServiceThread {
      * @return whether it has
      */
     boolean join(long timeoutMillis) throws InterruptedException {
-        if (thread == Thread.currentThread()) {
+        if (isCurrentThread()) {
             return true;
         }
         thread.join(timeoutMillis);

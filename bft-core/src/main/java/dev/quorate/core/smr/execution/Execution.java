@@ -216,6 +216,14 @@ public final class Execution {
         return new AgreedValues(Instant.ofEpochMilli(timeMillis), values.seed(), values.prediction());
     }
 
+    /** Whether these are the last results of their batch. To be asked before {@link #complete}. */
+    public boolean isCompletedBy(Event.Executed event) {
+        InService first = inService.peek();
+        return first != null
+                && completed + first.merge(completed, event.results()).size()
+                        == first.requests().size();
+    }
+
     /**
      * The service has executed a batch, or the next requests of one: keeps the results and replies.
      *

@@ -11,7 +11,9 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
@@ -133,7 +135,11 @@ public abstract class BaseReplica implements ReplicaProtocol {
             keepProof();
             discard();
         }
+        if (parts.checkpoints.hasDiverged()) {
+            parts.replayCheck.onDiverged();
+        }
         proposer().proposeIfIdle();
+        parts.orderlyStop.reportIfReady();
         departure.leaveIfDue();
         return parts.effects.take();
     }
@@ -195,6 +201,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
         } else if (event instanceof Event.Drained drained) {
             parts.readings.onClock(drained.wallClockMillis());
             proposer().proposeWaiting();
+        } else if (event instanceof Event.Stopping) {
+            parts.orderlyStop.begin(ordered());
         } else if (event instanceof Event.Started started) {
             parts.onStarted(started);
             retransmission().start();
@@ -207,6 +215,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
             case CHECKPOINT -> parts.checkpoints.add(received.as(Checkpoint.class));
             case STABLE -> parts.checkpoints.onStable(received.as(Stable.class));
             case REQ_VIEW_CHANGE -> parts.synchronizer.onReqViewChange(received.as(ReqViewChange.class));
+            case REQ_CHECKPOINT ->
+                parts.orderlyStop.onRequest(received.as(ReqCheckpoint.class).message());
             case FETCH_STATE -> parts.stateSource.onFetch(received.as(FetchState.class));
             case STATE_PART -> parts.stateTransfer.onPart(received.as(StatePart.class));
             case HANDOVER -> departure.onHandover(received.as(Handover.class));
@@ -237,6 +247,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
             for (Verified<? extends Message> record : memory.records()) {
                 if (record.message() instanceof Checkpoint) {
                     parts.checkpoints.add(record.as(Checkpoint.class));
+                } else if (record.message() instanceof Results results) {
+                    parts.replayCheck.recall(results);
                 }
             }
         }
@@ -311,6 +323,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         executedAtLastTick = executed;
         parts.onTick(moves);
         departure.onTick();
+        parts.orderlyStop.onTick();
         proposer().onTick();
         tick();
         parts.checkpoints.onTick();

@@ -129,6 +129,9 @@ public final class Proposer {
             hasFilled = true;
             propose(Batches.nullBatch());
         }
+        while (asked == null && parts.orderlyStop.needsMoreThan(lastProposed) && mayFill()) {
+            propose(Batches.nullBatch());
+        }
     }
 
     /** A status interval has passed. */

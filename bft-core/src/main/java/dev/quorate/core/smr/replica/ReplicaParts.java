@@ -22,6 +22,7 @@ import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.FastReads;
 import dev.quorate.core.smr.execution.Rejoins;
+import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.request.Replies;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.smr.state.SessionTable;
@@ -59,6 +60,8 @@ public final class ReplicaParts {
     public final StateTransfer stateTransfer;
     public final StateSource stateSource;
     public final FastReads fastReads;
+    final ReplayCheck replayCheck;
+    final OrderlyStop orderlyStop = new OrderlyStop(this);
     private final PrimaryJudge judge;
 
     /** Whether this replica has lost its memory. Stays set until the epoch ends. */
@@ -115,6 +118,7 @@ public final class ReplicaParts {
         stateTransfer = new StateTransfer(self, config.n(), quorums.weak(), sealer, checkpoints, execution, effects);
         stateSource = new StateSource(self, sealer, checkpoints.states(), effects);
         fastReads = new FastReads(config, replies, execution, effects, this::mode);
+        replayCheck = new ReplayCheck(self, sealer, window, effects);
         judge = new PrimaryJudge(self, quorums, limits, synchronizer, window, pool);
     }
 
@@ -186,6 +190,9 @@ public final class ReplicaParts {
     /** The service has executed a batch, or a part of one: answers the clients, and begins a checkpoint where one is due. */
     public void onExecuted(Event.Executed executed) {
         serviceIsBusy = false;
+        if (!checkpoints.hasDiverged()) {
+            replayCheck.onResults(executed.sequenceNumber(), executed.results(), execution.isCompletedBy(executed));
+        }
         execution
                 .complete(executed, view())
                 .filter(table -> !execution.isInstalling() && checkpoints.isDue(executed.sequenceNumber()))

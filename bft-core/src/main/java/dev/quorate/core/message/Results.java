@@ -1,0 +1,23 @@
+package dev.quorate.core.message;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Digest;
+
+/**
+ * RESULTS: what this replica's service answered at a position. It is only stored, never sent. After a restart, the service has
+ * to answer the same.
+ *
+ * @param digest of the results so far: those of a large batch are stored in several steps
+ */
+public record Results(ReplicaId replica, SequenceNumber sequenceNumber, Digest digest) implements ReplicaMessage {
+    @Override
+    public MessageType type() {
+        return MessageType.RESULTS;
+    }
+
+    @Override
+    public <R> R accept(MessageVisitor<R> visitor) {
+        return visitor.visit(this);
+    }
+}

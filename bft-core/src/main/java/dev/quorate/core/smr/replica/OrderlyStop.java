@@ -1,0 +1,91 @@
+package dev.quorate.core.smr.replica;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.ReqCheckpoint;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.execution.ReplayCheck;
+
+/**
+ * Lets a replica stop with nothing to replay, so that it can start again with another version of its service. It asks the primary
+ * for null batches up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
+ * then {@link ReplayCheck} guards the replay.
+ *
+ * <p>Budget: a primary does this once in an idle status interval, however often a faulty replica asks.
+ */
+final class OrderlyStop {
+    private final ReplicaParts parts;
+
+    /** The position that the checkpoint has to cover; null unless this replica waits to stop. */
+    private SequenceNumber last;
+
+    /** The checkpoint up to which this replica, as the primary, proposes null batches. */
+    private SequenceNumber fillUpTo = SequenceNumber.ZERO;
+
+    private long ticksToNextFill;
+
+    OrderlyStop(ReplicaParts parts) {
+        this.parts = parts;
+    }
+
+    // --- the replica that stops
+
+    /** @param ordered the highest position that this replica knows anything of */
+    void begin(SequenceNumber ordered) {
+        last = ordered;
+        ask();
+    }
+
+    private void ask() {
+        if (last == null || !last.isAfter(parts.window.low())) {
+            return;
+        }
+        ReqCheckpoint request = new ReqCheckpoint(parts.self, last);
+        if (parts.isPrimary()) {
+            onRequest(request);
+        } else {
+            parts.effects.add(new Effect.Send(parts.primary(), parts.sealer.seal(request)));
+        }
+    }
+
+    /** After every event: reports once that the replica may stop. One that has lost its store has nothing to replay. */
+    void reportIfReady() {
+        if (last != null && (parts.mode() == Mode.LEARNING || isCovered())) {
+            last = null;
+            parts.effects.report(new Notice.ReadyToStop(parts.window.low()));
+        }
+    }
+
+    private boolean isCovered() {
+        return !last.isAfter(parts.window.low())
+                && !last.isAfter(parts.checkpoints.states().stored());
+    }
+
+    /** A status interval has passed: the request may have been lost or put off, or the primary replaced. */
+    void onTick() {
+        ticksToNextFill = Math.max(0, ticksToNextFill - 1);
+        ask();
+    }
+
+    // --- the primary
+
+    void onRequest(ReqCheckpoint request) {
+        SequenceNumber at = request.sequenceNumber();
+        if (!parts.isPrimary() || ticksToNextFill > 0 || !parts.window.contains(at) || !at.isAfter(fillUpTo)) {
+            return;
+        }
+        // Never beyond the checkpoint after what is under way, whatever position a faulty replica names.
+        SequenceNumber underWay = parts.execution.scheduled().plus(parts.limits.get(Limit.PIPELINE_DEPTH));
+        if (!at.isAfter(underWay)) {
+            fillUpTo = parts.window.checkpointAtOrAbove(at);
+            ticksToNextFill = Retransmission.idleTicks(parts);
+        }
+    }
+
+    /** Whether the primary has to propose something after {@code proposed}. */
+    boolean needsMoreThan(SequenceNumber proposed) {
+        return fillUpTo.isAfter(proposed);
+    }
+}

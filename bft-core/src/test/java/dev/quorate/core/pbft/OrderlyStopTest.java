@@ -1,0 +1,67 @@
+package dev.quorate.core.pbft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.ReqCheckpoint;
+import dev.quorate.core.smr.Notice;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replica that is closed first has the positions up to the next checkpoint filled. K = 4, L = 8. */
+class OrderlyStopTest extends FourReplicas {
+    private List<Notice.ReadyToStop> ready() {
+        return cluster.notices(Notice.ReadyToStop.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void allReachTheCheckpointAndHaveNothingToReplay(int stopping) {
+        execute(5);
+
+        cluster.prepareToStop(stopping);
+
+        assertThat(ready()).containsExactly(new Notice.ReadyToStop(new SequenceNumber(8)));
+        for (int replica = 0; replica < 4; replica++) {
+            assertThat(cluster.status(replica).stable().value()).isEqualTo(8);
+            assertThat(cluster.status(replica).ordered().value()).isEqualTo(8);
+        }
+    }
+
+    @Test
+    void atACheckpointNothingIsOrdered() {
+        execute(4);
+
+        cluster.prepareToStop(1);
+
+        assertThat(ready()).hasSize(1);
+        assertThat(cluster.status(0).ordered().value()).isEqualTo(4);
+    }
+
+    @Test
+    void aRequestThatWasLostIsRepeated() {
+        execute(1);
+        cluster.lose((from, to, message) -> message instanceof ReqCheckpoint);
+        cluster.prepareToStop(1);
+        assertThat(ready()).isEmpty();
+
+        cluster.lose((from, to, message) -> false);
+        cluster.tick(1);
+
+        assertThat(ready()).hasSize(1);
+    }
+
+    @Test
+    void aFaultyReplicaGetsOneCheckpointInAnIdleInterval() {
+        for (int request = 0; request < 10; request++) {
+            SequenceNumber next = cluster.status(0).ordered().next();
+            cluster.deliver(0, cluster.sealer(3, 0).seal(new ReqCheckpoint(new ReplicaId(3), next)));
+            cluster.run();
+        }
+
+        assertThat(cluster.status(0).ordered().value()).isEqualTo(4);
+    }
+}

@@ -1,0 +1,125 @@
+package dev.quorate.core.smr.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Results;
+import dev.quorate.core.pbft.PbftRules;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Window;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplayCheckTest {
+    private static final ReplicaId SELF = new ReplicaId(1);
+    private static final SequenceNumber AT = new SequenceNumber(3);
+
+    private final TestCluster keys = TestCluster.pbft(4);
+    private final MessageValidator validator = new MessageValidator(keys.config(), new PbftRules(keys.config()));
+    private final Effects effects = new Effects();
+    private final List<Results> log = new ArrayList<>();
+
+    private ReplayCheck check;
+    private boolean halted;
+
+    @BeforeEach
+    void restart() {
+        Window window = new Window(keys.config().limits(), SequenceNumber.ZERO);
+        check = new ReplayCheck(SELF, keys.replicaSealer(1), window, effects);
+        log.forEach(check::recall);
+    }
+
+    private void results(boolean areLast, String... values) {
+        List<Result> results = Arrays.stream(values)
+                .map(value -> Result.ok(Bytes.wrap(value.getBytes(StandardCharsets.UTF_8))))
+                .toList();
+        check.onResults(AT, results, areLast);
+        apply();
+    }
+
+    private void apply() {
+        for (Effect effect : effects.take()) {
+            halted |= effect instanceof Effect.Halt;
+            if (effect instanceof Effect.Persist record) {
+                Validation read = validator.validate(record.record(), new Peer.OfReplica(SELF));
+                log.add((Results) ((Validation.Accepted) read).message().message());
+            }
+        }
+    }
+
+    @Test
+    void theSameResultsPassAndAreNotStoredAgain() {
+        results(true, "a", "b");
+        restart();
+
+        results(true, "a", "b");
+
+        assertThat(halted).isFalse();
+        assertThat(log).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a,c", "c,b", "b,a", "ab,''"})
+    void otherResultsStopTheReplicaAfterEveryRestart(String first, String second) {
+        results(true, "a", "b");
+
+        for (int run = 0; run < 2; run++) {
+            halted = false;
+            restart();
+            results(true, first, second);
+            assertThat(halted).isTrue();
+        }
+    }
+
+    @Test
+    void aRefusalIsAnotherResultThanItsReason() {
+        results(true, "a");
+        restart();
+
+        check.onResults(AT, List.of(Result.refused(Bytes.wrap(new byte[] {'a'}))), true);
+        apply();
+
+        assertThat(halted).isTrue();
+    }
+
+    @Test
+    void aBatchThatWasCutShortIsCheckedAsFarAsItCameAndThenWhole() {
+        results(false, "a");
+        restart();
+        results(true, "a", "b");
+        assertThat(halted).isFalse();
+
+        restart();
+        results(false, "a");
+        results(true, "c");
+        assertThat(halted).isTrue();
+    }
+
+    @Test
+    void resultsOfAWrongStateBindNobodyButLaterOnesDo() {
+        results(true, "wrong");
+        check.onDiverged();
+        apply();
+        restart();
+        results(true, "right");
+        assertThat(halted).isFalse();
+
+        restart();
+        results(true, "wrong");
+        assertThat(halted).isTrue();
+    }
+}
