@@ -1,17 +1,15 @@
 package dev.quorate.sample.kv.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.operator.cli.ProtocolName;
-import dev.quorate.sample.kv.cli.Writers.Write;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -138,18 +136,22 @@ class KillAllTest {
     /** Starts replicas, and notes how long it takes from then until some write is acknowledged. */
     private void startAndAwaitService(LocalCluster cluster, Writers writers, List<ReplicaId> victims)
             throws IOException, InterruptedException {
-        int before = writers.acknowledged();
         long start = System.nanoTime();
         for (ReplicaId victim : victims) {
             cluster.start(victim);
         }
-        writers.awaitMore(1);
+        // A write may be listed only now although it was acknowledged before the start.
+        OptionalLong first;
+        do {
+            writers.awaitMore(1);
+            first = writers.writes().stream()
+                    .mapToLong(write -> write.endNanos() - start)
+                    .filter(nanos -> nanos > 0)
+                    .min();
+        } while (first.isEmpty());
         for (ReplicaId id : ids(cluster)) {
             cluster.replica(id).requireAlive();
         }
-        List<Write> since = writers.writes();
-        long first = since.get(before).endNanos() - start;
-        assertThat(first).as("time until the first answer").isPositive();
-        outages.add(first);
+        outages.add(first.getAsLong());
     }
 }
