@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ final class Signatures {
 
     /** The earlier lines that no longer hold. A method may gain a body, and a protected member may become public. */
     static List<String> lost(Collection<String> earlier, Collection<String> current) {
-        SortedSet<String> holding = new TreeSet<>(current);
+        Set<String> holding = new TreeSet<>(current);
         return earlier.stream()
                 .filter(line -> Stream.of(line, line.replace(ABSTRACT, ": "))
                         .flatMap(each -> Stream.of(each, each.replace(" protected ", " ")))
@@ -53,7 +54,7 @@ final class Signatures {
 
     /** The abstract methods that an existing implementation of an earlier type lacks. */
     static List<String> newlyAbstract(Collection<String> earlier, Collection<String> current) {
-        SortedSet<String> known = new TreeSet<>(earlier);
+        Set<String> known = new TreeSet<>(earlier);
         return current.stream()
                 .filter(line -> line.contains(ABSTRACT) && !known.contains(line))
                 .filter(line -> known.contains(line.substring(0, line.indexOf(':')) + ": is extensible"))
