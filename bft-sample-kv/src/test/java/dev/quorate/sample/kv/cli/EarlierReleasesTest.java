@@ -42,7 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The clusters of {@code 58424897} were not restarted. Instead, an administrator changed a limit, and replica 1 lost its store
  * and rejoined. All replicas were killed in epoch 1.1, with the last four writes in the log only. In {@code synced} the trusted
- * counters have files of their own.
+ * counters have files of their own. The clusters of {@code f9dd009b} were killed in the first epoch, with the last six writes and
+ * their RESULTS in the log only.
  */
 class EarlierReleasesTest {
 
@@ -69,7 +70,9 @@ class EarlierReleasesTest {
                 "e8522c4-minbft",
                 "58424897-pbft",
                 "58424897-minbft",
-                "58424897-minbft-synced"
+                "58424897-minbft-synced",
+                "f9dd009b-pbft",
+                "f9dd009b-minbft-synced"
             })
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
         KvFolder folder = unpack(release);
@@ -91,7 +94,7 @@ class EarlierReleasesTest {
             }
             assertThat(await(kv.size())).isEqualTo(40);
         }
-        if (release.startsWith("4e7a5d6") || release.startsWith("58424897")) {
+        if (!release.startsWith("5c8be03") && !release.startsWith("e8522c4")) {
             // A replica that had not understood its store would rejoin, and so end the epoch.
             assertThat(running).allSatisfy(replica -> {
                 assertThat(replica.status().rejoining()).isEmpty();
