@@ -67,7 +67,10 @@ final class ViewChanges {
         }
     }
 
-    private View said = View.ZERO;
+    /** The last views for which this replica has sent VIEW-CHANGE and NEW-VIEW. Its stream shows that only once they are handled. */
+    private View left = View.ZERO;
+
+    private View announced = View.ZERO;
     private StoreGaps gaps = StoreGaps.NONE;
 
     private boolean entered;
@@ -99,9 +102,9 @@ final class ViewChanges {
         boolean isNew = streams.own().lasting().stream()
                 .allMatch(before -> view.compareTo(MinMessages.viewOf(before.message())) > 0);
         if (isNew
-                && view.compareTo(said) > 0
+                && view.compareTo(left) > 0
                 && view.compareTo(streams.own().sender.view()) > 0) {
-            said = view;
+            left = view;
             streams.send(new MinViewChange(parts.self, view));
         }
     }
@@ -121,7 +124,9 @@ final class ViewChanges {
         if (beginning.isPresent()) {
             enterIfPossible(beginning.get());
         } else if (parts.permits(Mode.Permission.VOTE)) {
-            if (parts.isPrimary() && streams.own().sender.maySayNewView()) {
+            if (parts.isPrimary()
+                    && !announced.equals(view)
+                    && streams.own().sender.maySayNewView()) {
                 sayNewViewIfPossible(view);
             }
             acceptIfPossible(view);
@@ -139,6 +144,7 @@ final class ViewChanges {
                 .sorted()
                 .toList();
         if (quorum.contains(parts.self) && quorum.size() == rules.left(parts.quorums)) {
+            announced = view;
             streams.send(new MinNewView(parts.self, view, parts.window.low(), quorum));
         }
     }

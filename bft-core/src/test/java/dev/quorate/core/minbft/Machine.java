@@ -134,6 +134,11 @@ final class Machine {
         restart();
     }
 
+    /** Somebody else uses its USIG once. */
+    void loseOneMessage() {
+        usig.createUi(Digest.sha256());
+    }
+
     /** Makes a backup. The result puts that in place of store and USIG, and starts the replica. */
     Runnable backup() {
         List<Effect.Persist> oldRecords = List.copyOf(records);

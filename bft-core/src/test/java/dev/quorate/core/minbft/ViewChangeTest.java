@@ -129,6 +129,22 @@ final class ViewChangeTest extends History {
         assertThat(proposed(1)).hasSize(1);
     }
 
+    /** It never gets to handle its own NEW-VIEW, and would otherwise fill its disk with new ones. */
+    @Test
+    void aPrimaryWhoseStreamHasAGapSendsOneNewView() {
+        beginAs(1, 3);
+        demand(1, 0, 2);
+        self().loseOneMessage();
+        self().hold(Event.Kept.class);
+
+        tell(viewChange(0, 1));
+        for (int sync = 0; sync < 3; sync++) {
+            self().doNext();
+        }
+
+        assertThat(said(self(), MinNewView.class)).hasSize(1);
+    }
+
     // --- the new primary: replica 1, in view 1
 
     /** It has said NEW-VIEW, and accepts this itself. */
