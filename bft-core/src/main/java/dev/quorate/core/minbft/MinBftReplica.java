@@ -127,7 +127,7 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         }
         viewChanges.proceed();
         if (viewChanges.hasEntered()) {
-            starts.onEntered();
+            ordering.onEntered();
             waitingClients.startOver();
             parts.onEntered();
         }

@@ -32,6 +32,7 @@ final class Ordering implements Proposer.Ordering {
     private final ValuesCheck values;
     private final Streams streams;
     private final OrderedStarts starts;
+    private final IdleViews idleViews;
     private final ProposedBytes proposedBytes;
     /** The last position that this replica proposed, and the view. The PREPARE may still wait for its UI. */
     private SequenceNumber proposed = SequenceNumber.ZERO;
@@ -52,6 +53,7 @@ final class Ordering implements Proposer.Ordering {
         this.values = values;
         this.streams = streams;
         this.starts = starts;
+        this.idleViews = new IdleViews(parts.window);
         this.proposedBytes = proposedBytes;
     }
 
@@ -81,7 +83,13 @@ final class Ordering implements Proposer.Ordering {
 
     @Override
     public Optional<Batch> ownBatch(SequenceNumber at) {
-        return starts.batchAt(at);
+        return starts.batchAt(at).or(() -> idleViews.batchAt(at));
+    }
+
+    /** A view was entered. */
+    void onEntered() {
+        starts.onEntered();
+        idleViews.onEntered();
     }
 
     /** This replica has proposed a batch, now or before a restart. */

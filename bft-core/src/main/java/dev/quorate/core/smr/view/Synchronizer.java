@@ -137,9 +137,12 @@ public final class Synchronizer {
         follow();
     }
 
-    /** Suspects the primary, but only if a peer asks for a higher view, or has left for one. */
+    /**
+     * Suspects the primary, but only if a peer asks for a higher view, or has left for one. A primary whose view has not begun
+     * gets its full timeout: otherwise faulty members could keep every view from beginning.
+     */
     public void supportPeer(String reason) {
-        if (peers.isAnotherBeyond(self, view)) {
+        if (isActive() && peers.isAnotherBeyond(self, view)) {
             suspect(reason);
         }
     }
