@@ -185,34 +185,38 @@ public class Checkpoints {
         effects.add(new Effect.TakeSnapshot(at, bookkeeping));
     }
 
-    /** The state is written: broadcasts the CHECKPOINT. Returns whether a checkpoint became stable. */
-    public boolean complete(Event.SnapshotTaken event) {
+    /** The state is written: broadcasts the CHECKPOINT. */
+    public void complete(Event.SnapshotTaken event) {
         SequenceNumber at = event.sequenceNumber();
         if (!requested.remove(at)) {
             effects.add(new Effect.Halt("a snapshot of " + at + " that was not asked for"));
-            return false;
+            return;
         }
         if (diverged) {
-            return false; // The snapshot is of the wrong state.
+            return; // The snapshot is of the wrong state.
         }
         states.add(at, event.image());
         Digest root = event.image().root(at);
         if (at.equals(window.low())) {
             compare(root);
         }
-        return !contradictsItself(at, root) && mayVouch() && vouch(at, root);
+        if (!contradictsItself(at, root) && mayVouch()) {
+            vouch(at, root);
+        }
     }
 
     private boolean mayVouch() {
         return mode.get().permits(Mode.Permission.VOTE);
     }
 
-    /** Broadcasts the CHECKPOINT. Returns whether the checkpoint became stable. */
-    private boolean vouch(SequenceNumber at, Digest root) {
+    /** Broadcasts the CHECKPOINT. */
+    private void vouch(SequenceNumber at, Digest root) {
         Verified<Checkpoint> own = sealer.seal(word(at, root));
         effects.add(new Effect.Persist(at, own.frame()));
         effects.add(new Effect.Broadcast(own));
-        return isOfUse(at) && add(own);
+        if (isOfUse(at)) {
+            add(own);
+        }
     }
 
     /**
@@ -274,8 +278,8 @@ public class Checkpoints {
         return new Checkpoint(replica, at, root);
     }
 
-    /** Counts a vote. Returns whether a checkpoint became stable. */
-    public boolean add(Verified<Checkpoint> vote) {
+    /** Counts a vote. */
+    public void add(Verified<Checkpoint> vote) {
         Checkpoint checkpoint = vote.message();
         SequenceNumber at = checkpoint.sequenceNumber();
         if (at.equals(window.low()) && at.isAfter(SequenceNumber.ZERO)) {
@@ -283,24 +287,22 @@ public class Checkpoints {
         }
         if (!window.isCheckpoint(at) || !isOfUse(at)) {
             effects.reject(RejectionReason.OUT_OF_WINDOW, vote);
-            return false;
+            return;
         }
         Votes own = votes.computeIfAbsent(checkpoint.replica(), replica -> new Votes());
         Verified<Checkpoint> first = own.add(vote, window.checkpoints() + 2);
         if (first != null) {
             refuseSecond(first, vote);
-            return false;
+            return;
         }
         List<Verified<Checkpoint>> matching = votes.values().stream()
                 .map(of -> of.at.get(at))
                 .filter(other -> other != null && agree(other.message(), checkpoint))
                 .toList();
-        if (matching.size() < quorum) {
-            return false;
+        if (matching.size() >= quorum) {
+            learn(new StableCertificate(
+                    matching.stream().limit(quorum).map(Verified::signed).toList()));
         }
-        StableCertificate proof = new StableCertificate(
-                matching.stream().limit(quorum).map(Verified::signed).toList());
-        return learn(proof);
     }
 
     /** The certificates of the last stable checkpoints, each with all matching votes received so far. */
@@ -326,23 +328,21 @@ public class Checkpoints {
         return one.vouchesForSame(other);
     }
 
-    /** Accepts a certificate that came in one piece. Returns whether it moved the window. */
-    public boolean learn(StableCertificate proof) {
-        if (!proof.sequenceNumber().isAfter(window.low())) {
-            return false;
+    /** Accepts a certificate that came in one piece. */
+    public void learn(StableCertificate proof) {
+        if (proof.sequenceNumber().isAfter(window.low())) {
+            stabilise(proof);
         }
-        stabilise(proof);
-        return true;
     }
 
-    /** A peer has sent a certificate. Returns whether it moved the window. */
-    public boolean onStable(Verified<Stable> received) {
+    /** A peer has sent a certificate. */
+    public void onStable(Verified<Stable> received) {
         StableCertificate proof = received.message().certificate();
-        boolean learned = learn(proof);
-        if (!learned) {
+        if (proof.sequenceNumber().isAfter(window.low())) {
+            stabilise(proof);
+        } else {
             effects.reject(RejectionReason.DUPLICATE, received);
         }
-        return learned;
     }
 
     private void refuseSecond(Verified<Checkpoint> first, Verified<Checkpoint> second) {
