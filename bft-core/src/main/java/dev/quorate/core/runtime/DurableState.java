@@ -40,6 +40,9 @@ final class DurableState implements Closeable {
     /** A counter of the USIG that the log has reached: generation and counter. */
     private static final String USIG = "usig";
 
+    /** Every new USIG has got this far. */
+    private static final KnownCounter NO_COUNTER = new KnownCounter(0, 0);
+
     private final ReplicaStore store;
 
     /** What was in the store when it was opened. {@link #recover} releases the records and states. */
@@ -51,12 +54,16 @@ final class DurableState implements Closeable {
     /** Whether the replica may have sent something that the store lacks. */
     private boolean amnesic;
 
+    /** Whether the cell {@link #USIG} may say anything but {@link #NO_COUNTER}. */
+    private boolean hasCounter;
+
     /** @param bootstrap whether an empty store means that this replica never ran before, and not that its disk was lost */
     DurableState(OpenedStore opened, boolean bootstrap) {
         store = opened.store();
         found = opened.recovered();
         first = found.condition() == Condition.FRESH && bootstrap;
         amnesic = !first && found.condition() != Condition.INTACT;
+        hasCounter = found.cells().containsKey(USIG);
     }
 
     Durability durability() {
@@ -172,6 +179,14 @@ final class DurableState implements Closeable {
                         .putLong(counter.epoch())
                         .putLong(counter.counter())
                         .array()))));
+        hasCounter = !counter.equals(NO_COUNTER);
+    }
+
+    /** The replica runs PBFT. A later USIG is a new one, and may begin with any generation. */
+    void forgetCounter() throws StoreException {
+        if (hasCounter) {
+            note(NO_COUNTER);
+        }
     }
 
     void keep(SequenceNumber at, StateImage image) throws StoreException {

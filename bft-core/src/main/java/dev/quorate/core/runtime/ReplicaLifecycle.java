@@ -109,6 +109,8 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         if (usig.get().isPresent()) {
             usig.noteGeneration(known);
             completed = usig.completeDrafts(known);
+        } else if (config().usig().isEmpty()) {
+            store.forgetCounter();
         }
         firstEvent = store.recover(new RecordReader(membership, current.core().validator()), completed);
         if (usig.get().isPresent()) {
@@ -203,7 +205,10 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
 
     /** A USIG goes on across epochs, unless the configuration names another one. */
     private void switchUsig() throws IOException {
-        if (config().usig().isEmpty() || store.isAmnesic()) {
+        if (config().usig().isEmpty()) {
+            usig.close();
+            store.forgetCounter();
+        } else if (store.isAmnesic()) {
             usig.close(); // A replica that still rejoins needs another generation for its next REJOIN.
         } else if (!usig.isThatOf(membership)) {
             configureUsigs();

@@ -8,6 +8,7 @@ import static dev.quorate.core.runtime.RealUsigs.recovered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.SequenceNumber;
@@ -255,6 +256,22 @@ class OwnUsigTest {
 
         try (ReplicaLifecycle replica = cluster.open()) {
             certify(replica, 4, 4);
+        }
+    }
+
+    /** The replica is down when the cluster returns to MinBFT, and is started with the new configuration. */
+    @Test
+    void aNewUsigAfterPbftDoesNotTakeOverTheCounterOfTheOldOne() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log", 4);
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 1, certify(replica, 1, 3));
+            replica.discard(new Effect.Discard(new SequenceNumber(2)));
+            replica.nextEpoch(cluster.changed(ClusterChange.of(cluster.config).toPbft()));
+        }
+        cluster.changed(cluster.toMinBftWithNewUsigs());
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            certify(replica, 1, 1);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
@@ -29,6 +30,8 @@ import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,11 +39,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Three replicas of MinBFT with USIGs of the provider {@code ed25519} in files. Tests run the lifecycle of replica 0. */
+/** Replicas of MinBFT with USIGs of the provider {@code ed25519} in files. Tests run the lifecycle of replica 0. */
 final class RealUsigs {
     static final ReplicaId SELF = new ReplicaId(0);
 
-    private final TestCluster keys = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+    private final TestCluster keys;
     private final UsigProvider provider = UsigProvider.named("ed25519");
     private final Path directory;
     private final Map<String, String> settings;
@@ -50,9 +53,15 @@ final class RealUsigs {
 
     /** @param counter where the counter is: the provider's setting */
     RealUsigs(Path directory, String counter) throws IOException {
+        this(directory, counter, 3);
+    }
+
+    RealUsigs(Path directory, String counter, int n) throws IOException {
+        this.keys = TestCluster.of(Protocol.MINBFT, n, 1, Limits.defaults());
         this.directory = directory;
         this.settings = Map.of("counter", counter);
-        List<UsigIdentity> made = provider.initAll(List.of(context(0), context(1), context(2)));
+        List<UsigIdentity> made =
+                provider.initAll(IntStream.range(0, n).mapToObj(this::context).toList());
         config = keys.config().withUsigs(new UsigConfig("ed25519", settings, made));
     }
 
@@ -116,6 +125,25 @@ final class RealUsigs {
         Verified<Handover> handover = epochs.endWith(renewal);
         config = epochs.now().config();
         return EndedEpochs.end(handover, List.of(), staysAmnesic);
+    }
+
+    /** The end of the epoch of {@code config}, in which administrators have made a change. */
+    Effect.EndEpoch changed(ClusterChange change) {
+        EndedEpochs epochs = new EndedEpochs(keys.in(config));
+        Verified<Handover> handover =
+                epochs.endWith(Bytes.wrap(change.next().toYaml().getBytes(StandardCharsets.UTF_8)));
+        config = epochs.now().config();
+        return EndedEpochs.end(handover, List.of(), false);
+    }
+
+    /** Puts new USIGs of generation 0 into the directories, and returns the change from PBFT that names them. */
+    ClusterChange toMinBftWithNewUsigs() throws IOException {
+        ClusterChange change = ClusterChange.of(config).toMinBft("ed25519", settings);
+        for (int id = 0; id < config.n(); id++) {
+            Files.move(usigDirectory(id), directory.resolve("old-usig-" + id));
+            change.usig(id, provider.init(context(id), 0));
+        }
+        return change;
     }
 
     static MinViewChange leave(int view) {
