@@ -69,7 +69,7 @@ final class ReplicaLoop {
         this.lastStatus = protocol.status();
     }
 
-    /** Has the replica thread do something; dropped once the loop has stopped. On any thread. */
+    /** Has the replica thread do something, unless the loop has stopped. On any thread. */
     void post(Work work, boolean beforeClients) {
         (beforeClients ? urgent : normal).add(work);
         waiter.signal();

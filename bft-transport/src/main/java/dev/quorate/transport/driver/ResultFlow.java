@@ -17,6 +17,7 @@ final class ResultFlow implements Consumer<Event> {
 
     private final Semaphore room = new Semaphore(MAX_BYTES);
     private final Consumer<Work> loop;
+    private volatile boolean ended;
 
     /** @param loop takes work for the replica thread */
     ResultFlow(Consumer<Work> loop) {
@@ -27,7 +28,11 @@ final class ResultFlow implements Consumer<Event> {
     public void accept(Event event) {
         int bytes = (int) Math.min(MAX_BYTES, bytesOf(event));
         room.acquireUninterruptibly(bytes);
-        loop.accept(new Work.Happened(event, () -> room.release(bytes)));
+        if (ended) {
+            room.release(bytes);
+        } else {
+            loop.accept(new Work.Happened(event, () -> room.release(bytes)));
+        }
     }
 
     private static long bytesOf(Event event) {
@@ -40,8 +45,9 @@ final class ResultFlow implements Consumer<Event> {
         return results.stream().mapToLong(result -> result.value().length()).sum();
     }
 
-    /** The replica thread has ended: from now on nobody waits. */
+    /** The epoch's loop has ended: from now on nobody waits, and what the service does is dropped. */
     void end() {
+        ended = true;
         room.release(Integer.MAX_VALUE - MAX_BYTES);
     }
 }

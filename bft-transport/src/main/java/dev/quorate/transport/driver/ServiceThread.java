@@ -61,13 +61,11 @@ final class ServiceThread {
 
     /**
      * @param states keeps the service's states
-     *
      * @param failed gets a fatal failure of the service; nothing is executed any more
      */
     ServiceThread(String name, ServiceRunner service, StateStore states, Consumer<Throwable> failed) {
         this.service = service;
         this.states = states;
-
         this.failed = failed;
         this.thread = new Thread(this::run, name);
         thread.setDaemon(true);
@@ -92,8 +90,13 @@ final class ServiceThread {
     }
 
     /** An epoch has ended, and its work that has not begun is not needed. The next one begins by installing a state. */
-    void dropWaiting() {
+    synchronized void dropWaiting() {
         waiting.clear();
+    }
+
+    /** Not while the queue is being cleared: the service would get a batch without those before it. */
+    private synchronized Step next() {
+        return waiting.poll();
     }
 
     private void add(Step step) {
@@ -195,7 +198,7 @@ final class ServiceThread {
     private void carryOutAll() {
         try {
             while (!stopped) {
-                Step step = waiting.poll();
+                Step step = next();
                 if (step == null) {
                     waiter.await(Long.MAX_VALUE, () -> stopped || !waiting.isEmpty());
                 } else {

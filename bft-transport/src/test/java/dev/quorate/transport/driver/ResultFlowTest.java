@@ -7,6 +7,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,15 @@ class ResultFlowTest {
         eventually().until(() -> service.getState() == Thread.State.WAITING);
         flow.end();
         service.join();
-        assertThat(handedOver).hasSize(3);
+        assertThat(handedOver).as("nobody would take the others").hasSize(1);
+    }
+
+    /** The service's thread has to go on in the next epoch. */
+    @Test
+    void afterTheEndAnyAmountOfResultsPasses() {
+        flow.end();
+        Thread service = service(Collections.nCopies(200, LARGE).toArray(Event[]::new));
+        eventually().until(() -> !service.isAlive());
     }
 
     private Thread service(Event... done) {

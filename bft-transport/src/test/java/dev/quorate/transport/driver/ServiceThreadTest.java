@@ -16,8 +16,11 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.SlowlyWritten;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,6 +89,35 @@ class ServiceThreadTest {
         assertThat(done.get(0)).isInstanceOf(Event.SnapshotTaken.class);
         assertThat(done.get(1)).isEqualTo(new Event.StateInstalled(seq(4)));
         assertThat(service.restored()).isEqualTo(1);
+    }
+
+    /** The service must never see a batch without the one before it. */
+    @Test
+    void droppingWorkLeavesNoGap() {
+        for (int round = 0; round < 20; round++) {
+            List<Long> seen = Collections.synchronizedList(new ArrayList<>());
+            CompletableFuture<Void> queued = new CompletableFuture<>();
+            CompletableFuture<Void> running = new CompletableFuture<>();
+            thread.carryOut(execute(0), event -> {
+                queued.join();
+                running.complete(null);
+            });
+            for (int at = 1; at <= 20_000; at++) {
+                thread.carryOut(
+                        execute(at),
+                        event -> seen.add(
+                                ((Event.Executed) event).sequenceNumber().value()));
+            }
+            queued.complete(null);
+            running.join();
+
+            thread.dropWaiting();
+
+            CompletableFuture<Event> idle = new CompletableFuture<>();
+            thread.carryOut(execute(0), idle::complete);
+            idle.join();
+            assertThat(seen.stream().mapToLong(at -> at).max().orElse(0)).isEqualTo(seen.size());
+        }
     }
 
     @Test
