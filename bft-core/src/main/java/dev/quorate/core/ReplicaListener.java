@@ -71,7 +71,10 @@ public interface ReplicaListener {
     /** The replica takes part in {@code view}. Not called for view 0, in which every replica begins. */
     default void viewChanged(View view, ReplicaId primary) {}
 
-    /** Another replica is the primary now. Called right after {@link #viewChanged}. */
+    /**
+     * Another replica is the primary now. Called right after {@link #viewChanged}, or after {@link #configurationChanged} if the
+     * new epoch begins in view 0.
+     */
     default void primaryChanged(ReplicaId before, ReplicaId primary) {}
 
     /**

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.RejectionReason;
@@ -13,12 +16,14 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaListener;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -26,15 +31,18 @@ import dev.quorate.testing.Counter;
 import dev.quorate.testing.LocalCluster;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Every call that a listener gets, in a scenario that causes it. */
 class ListenerTest {
@@ -90,6 +98,34 @@ class ListenerTest {
         client.close();
         open.get(1).close();
         assertThat(heard).endsWith("stopped");
+    }
+
+    /** The first primary rotates, so the fourth change leads back to view 0. The listener's replica restarts in view 2. */
+    @Test
+    void thePrimaryChangesWithEveryEpoch(@TempDir Path store) throws Exception {
+        LocalCluster cluster = LocalCluster.of(
+                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 1).with(Limit.WINDOW, 2));
+        Supplier<Replica.Builder> listening =
+                () -> cluster.builder(1).storage(FileStore.in(store)).listener(new Words());
+        Replica first = start(listening.get().bootstrap(true));
+        for (int id : new int[] {0, 2, 3}) {
+            start(cluster.builder(id));
+        }
+        BftClient client = cluster.connect(0);
+        open.add(client);
+        List<Identity> keys = List.of(cluster.replica(0), cluster.replica(1), cluster.replica(2));
+        ClusterConfig config = cluster.config();
+        for (int epoch = 1; epoch <= 4; epoch++) {
+            ClusterConfig next =
+                    ClusterChange.of(config).limit(Limit.WINDOW, 2 + epoch).next();
+            config = client.change(SignedChange.of(config, next, keys)).get();
+            String change = "replica " + epoch % 4 + " instead of replica " + (epoch - 1);
+            eventually().until(() -> heard.contains(change));
+            if (epoch == 2) {
+                first.close();
+                start(listening.get());
+            }
+        }
     }
 
     @Test

@@ -16,4 +16,9 @@ public interface ReplicaProtocol {
 
     /** Where the replica stands now: for people and tests. */
     ProtocolStatus status();
+
+    /** Whether a restart would execute operations again whose results clients may have got. */
+    default boolean hasResultsToReplay() {
+        return false;
+    }
 }

@@ -138,24 +138,17 @@ final class EpochRuntime {
         }
     }
 
-    /**
-     * Lets the protocol reach a checkpoint, so that a restart has nothing to replay.
-     *
-     * @return false if there was none in time, or too few replicas are connected for one
-     */
-    boolean prepareToStop(long timeoutMillis) throws InterruptedException {
+    /** Waits for a checkpoint, so that a restart has nothing to replay. Gives up if too few replicas are connected for one. */
+    void prepareToStop(long timeoutMillis) throws InterruptedException {
         ClusterConfig config = membership().config();
         loop.post(new Work.Happened(new Event.Stopping()), true);
         for (long left = timeoutMillis; left > 0; left -= WITHOUT_QUORUM_MILLIS) {
             boolean hasQuorum =
                     network.connected().size() + 1 >= config.protocol().quorum(config.n());
-            if (mayStop.await(WITHOUT_QUORUM_MILLIS, TimeUnit.MILLISECONDS)) {
-                return true;
-            } else if (!hasQuorum) {
-                break;
+            if (mayStop.await(WITHOUT_QUORUM_MILLIS, TimeUnit.MILLISECONDS) || !hasQuorum) {
+                return;
             }
         }
-        return false;
     }
 
     /** Has {@link #run} return soon. */

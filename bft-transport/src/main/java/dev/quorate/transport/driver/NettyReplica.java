@@ -56,7 +56,10 @@ public final class NettyReplica implements Replica {
         String name = "quorate-replica-" + core.id().value();
         this.lifecycle = lifecycle;
         this.limits = limits;
-        reports = new ReplicaReports(setup, lifecycle.current().membership());
+        reports = new ReplicaReports(
+                setup,
+                lifecycle.current().membership(),
+                () -> lifecycle.current().core().protocol().status().primary());
         channels = new ReplicaChannels(name);
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors());
         service = new ServiceThread(
@@ -106,6 +109,7 @@ public final class NettyReplica implements Replica {
                 reports.enter(lifecycle.membership());
                 beginEpoch();
             }
+            warnOfReplay();
         } catch (HaltException e) {
             LOG.error("{} stops, since its state is wrong: {}", id(), e.getMessage());
         } catch (IOException | ConfigException e) {
@@ -119,6 +123,21 @@ public final class NettyReplica implements Replica {
             disconnect(); // No peer must mistake this replica for a live one.
             reports.observer().stopped(id());
         }
+    }
+
+    /** Only now is it certain: the replica may have executed more since the checkpoint for which it waited. */
+    private void warnOfReplay() {
+        if (replays() && lifecycle.current().core().protocol().hasResultsToReplay()) {
+            LOG.info(
+                    "{} stops without a last checkpoint, and will replay its log: start it with the same version of"
+                            + " its service",
+                    id());
+        }
+    }
+
+    /** A store that keeps nothing has nothing to replay. */
+    private boolean replays() {
+        return lifecycle.durability().orElse(Durability.MEMORY) != Durability.MEMORY;
     }
 
     /** Stops the replica because of a failure. On any thread. */
@@ -185,20 +204,14 @@ public final class NettyReplica implements Replica {
 
     // --- the end
 
-    /** A store that keeps nothing has nothing to replay. The replica's own threads cannot wait for its work. */
+    /** The replica's own threads cannot wait for its work. */
     private void awaitCheckpoint() {
-        boolean replays = lifecycle.durability().orElse(Durability.MEMORY) != Durability.MEMORY;
         Thread caller = Thread.currentThread();
-        if (!replays || !isRunning() || caller.isInterrupted() || caller == thread || service.isCurrentThread()) {
+        if (!replays() || !isRunning() || caller.isInterrupted() || caller == thread || service.isCurrentThread()) {
             return;
         }
         try {
-            if (!epoch.prepareToStop(CHECKPOINT_TIMEOUT_MILLIS)) {
-                LOG.info(
-                        "{} stops without a last checkpoint, and will replay its log: start it with the same version of"
-                                + " its service",
-                        id());
-            }
+            epoch.prepareToStop(CHECKPOINT_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,8 +1,10 @@
 package dev.quorate.transport.report;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaListener;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.StatePart;
@@ -12,6 +14,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Derives a listener's calls from the replica's events and effects, so a replica without a listener pays nothing. For
@@ -20,20 +23,30 @@ import java.util.function.LongSupplier;
 final class ListenerFeed implements ReplicaObserver {
     private final ListenerThread listener;
     private final LongSupplier nanos;
-    private ReplicaId primary = new ReplicaId(0);
+    private final Supplier<ReplicaId> recoveredPrimary;
+
+    /** Null until the replica has recovered. */
+    private ReplicaId primary;
 
     private boolean fetching;
     private long fetchStartedNanos;
     private long fetchedBytes;
 
-    /** @param nanos a clock that never goes back */
-    ListenerFeed(ListenerThread listener, LongSupplier nanos) {
+    /**
+     * @param nanos a clock that never goes back
+     * @param recoveredPrimary the primary of the view in which the replica resumes after its start
+     */
+    ListenerFeed(ListenerThread listener, LongSupplier nanos, Supplier<ReplicaId> recoveredPrimary) {
+        this.recoveredPrimary = recoveredPrimary;
         this.listener = listener;
         this.nanos = nanos;
     }
 
     @Override
     public void handled(ReplicaId self, Event event) {
+        if (primary == null) {
+            primary = recoveredPrimary.get();
+        }
         if (event instanceof Event.Received received) {
             if (received.message().message() instanceof Request request) {
                 ReplicaListener.RequestKey arrived = named(request.id());
@@ -89,11 +102,23 @@ final class ListenerFeed implements ReplicaObserver {
             listener.post(to -> to.viewChangeStarted(left.target()));
         } else if (notice instanceof Notice.ViewEntered entered) {
             listener.post(to -> to.viewChanged(entered.view(), entered.primary()));
-            ReplicaId before = primary;
-            primary = entered.primary();
-            if (!entered.primary().equals(before)) {
-                listener.post(to -> to.primaryChanged(before, entered.primary()));
-            }
+            onPrimary(entered.primary());
+        }
+    }
+
+    /** The replica has entered a later epoch. No view change leads to view 0, so no notice names its primary. */
+    void enter(ClusterConfig next) {
+        listener.post(to -> to.configurationChanged(next));
+        if (next.epoch().firstView(next.n()).equals(View.ZERO)) {
+            onPrimary(new ReplicaId(0));
+        }
+    }
+
+    private void onPrimary(ReplicaId now) {
+        ReplicaId before = primary;
+        primary = now;
+        if (!now.equals(before)) {
+            listener.post(to -> to.primaryChanged(before, now));
         }
     }
 

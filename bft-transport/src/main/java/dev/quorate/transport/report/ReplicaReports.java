@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,19 +26,21 @@ public final class ReplicaReports {
     private final Rejections rejections;
     private final NoticeLog notices;
     private final Optional<ListenerThread> listener;
+    private final Optional<ListenerFeed> feed;
     private final ReplicaObserver observer;
 
     /** Each epoch has a validator of its own. Guarded by this. */
     private LongSupplier signatures = () -> 0;
 
-    public ReplicaReports(ReplicaSetup setup, Membership first) {
+    /** @param primary the primary of the replica's view; called on the replica thread */
+    public ReplicaReports(ReplicaSetup setup, Membership first, Supplier<ReplicaId> primary) {
         rejections = new Rejections(first.self().toString());
         notices = new NoticeLog(first, rejections, new FaultyPeers(System::nanoTime));
         listener =
                 setup.listener().map(to -> new ListenerThread("quorate-replica-listener", to, ReplicaListener.QUEUE));
         ReplicaObserver guarded = new GuardedObserver(setup.observer());
-        observer = listener.<ReplicaObserver>map(to -> new Observers(guarded, new ListenerFeed(to, System::nanoTime)))
-                .orElse(guarded);
+        feed = listener.map(to -> new ListenerFeed(to, System::nanoTime, primary));
+        observer = feed.<ReplicaObserver>map(to -> new Observers(guarded, to)).orElse(guarded);
     }
 
     /** Begins to call the listener. */
@@ -49,7 +52,7 @@ public final class ReplicaReports {
     public void enter(Membership next) {
         rejections.rename(next.self().toString());
         notices.enter(next);
-        listener.ifPresent(thread -> thread.post(to -> to.configurationChanged(next.config())));
+        feed.ifPresent(to -> to.enter(next.config()));
     }
 
     /** From now on this validator's signatures add to those counted so far. */

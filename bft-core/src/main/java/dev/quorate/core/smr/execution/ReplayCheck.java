@@ -10,15 +10,20 @@ import dev.quorate.core.smr.Window;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Digest;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Keeps a restart from changing what clients were told. A replica executes the batches after its last state again, perhaps with
  * another version of the service. So it stores a digest of each batch's results before it replies, and stops if the replay gives
  * other ones.
  *
- * <p>Bound: one digest for each position of the window.
+ * <p>Large results come in {@linkplain ServiceRunner#PORTION_BYTES portions}, each with a record of its own. The same results give
+ * the same portions.
+ *
+ * <p>Bound: one digest for each portion of each position of the window.
  */
 public final class ReplayCheck {
     /** The digest of no results. In a record, it voids all earlier records. */
@@ -30,13 +35,13 @@ public final class ReplayCheck {
     private final Effects effects;
 
     /** What earlier runs stored for each position, until the replay gets that far. */
-    private final NavigableMap<SequenceNumber, Digest> expected = new TreeMap<>();
+    private final Map<SequenceNumber, Set<Digest>> expected = new TreeMap<>();
 
     /** Of the results of the batch that is being executed. */
     private Digest digest = NONE;
 
-    /** Whether the store has records that are not void. */
-    private boolean hasRecords;
+    /** The highest position with a record that is not void; 0 if there is none. */
+    private SequenceNumber lastRecorded = SequenceNumber.ZERO;
 
     public ReplayCheck(ReplicaId self, Sealer sealer, Window window, Effects effects) {
         this.self = self;
@@ -47,12 +52,23 @@ public final class ReplayCheck {
 
     /** A record of an earlier run, in the order of the log. */
     public void recall(Results record) {
-        hasRecords = !record.digest().equals(NONE);
-        if (hasRecords) {
-            expected.put(record.sequenceNumber(), record.digest());
-        } else {
+        if (record.digest().equals(NONE)) {
+            lastRecorded = SequenceNumber.ZERO;
             expected.clear();
+        } else {
+            noteRecorded(record.sequenceNumber());
+            expected.computeIfAbsent(record.sequenceNumber(), at -> new TreeSet<>())
+                    .add(record.digest());
         }
+    }
+
+    private void noteRecorded(SequenceNumber at) {
+        lastRecorded = at.isAfter(lastRecorded) ? at : lastRecorded;
+    }
+
+    /** Whether a restart would have to repeat results after the state at {@code stored}. A stable checkpoint discards them, too. */
+    public boolean hasResultsAfter(SequenceNumber stored) {
+        return lastRecorded.isAfter(stored) && lastRecorded.isAfter(window.low());
     }
 
     /**
@@ -61,21 +77,23 @@ public final class ReplayCheck {
      * @param areLast whether they complete the batch
      */
     public void onResults(SequenceNumber at, List<Result> results, boolean areLast) {
+        Set<Digest> unmet = expected.getOrDefault(at, new TreeSet<>());
         boolean isRecorded = false;
         for (Result result : results) {
             byte[] outcome = {(byte) result.outcome().code()};
             digest = Digest.sha256(digest.toArray(), outcome, result.value().unsafeArray());
-            isRecorded = expected.remove(at, digest);
+            isRecorded = unmet.remove(digest);
         }
-        if (expected.containsKey(at)) {
-            if (areLast) {
+        if (!unmet.isEmpty()) {
+            if (areLast || !isRecorded) {
                 halt(at);
             }
         } else if (!results.isEmpty() && !isRecorded && at.isAfter(window.low())) {
-            hasRecords = true;
+            noteRecorded(at);
             persist(at, digest);
         }
         if (areLast) {
+            expected.remove(at);
             digest = NONE;
         }
     }
@@ -91,8 +109,8 @@ public final class ReplayCheck {
     public void onDiverged() {
         expected.clear();
         digest = NONE;
-        if (hasRecords) {
-            hasRecords = false;
+        if (lastRecorded.isAfter(SequenceNumber.ZERO)) {
+            lastRecorded = SequenceNumber.ZERO;
             persist(window.high(), NONE);
         }
     }

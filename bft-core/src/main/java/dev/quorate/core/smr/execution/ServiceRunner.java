@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
 public final class ServiceRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRunner.class);
 
-    /** Once results reach this size, they go to the replica before the rest of their batch is executed. */
+    /**
+     * Once results reach this size, they go to the replica before the rest of their batch is executed. Stores depend on it: with
+     * another size, {@link ReplayCheck} would refuse their large batches.
+     */
     public static final int PORTION_BYTES = 4 << 20;
 
     private final ReplicatedService service;

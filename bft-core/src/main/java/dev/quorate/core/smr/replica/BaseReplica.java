@@ -365,4 +365,9 @@ public abstract class BaseReplica implements ReplicaProtocol {
                 logBytes(),
                 parts.mode() == Mode.LEARNING ? Optional.of(parts.epochEnd.at()) : Optional.empty());
     }
+
+    @Override
+    public final boolean hasResultsToReplay() {
+        return parts.replayCheck.hasResultsAfter(parts.checkpoints.states().stored());
+    }
 }

@@ -122,4 +122,16 @@ class ReplayCheckTest {
         results(true, "wrong");
         assertThat(halted).isTrue();
     }
+
+    /** The replies of a portion leave before the rest of its batch is executed. */
+    @Test
+    void otherResultsInTheFirstPortionStopTheReplicaAtOnce() {
+        results(false, "a");
+        results(true, "b");
+        restart();
+
+        results(false, "c");
+
+        assertThat(halted).isTrue();
+    }
 }
