@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.smr.Notice;
 import java.util.List;
@@ -63,5 +65,30 @@ class OrderlyStopTest extends FourReplicas {
         }
 
         assertThat(cluster.status(0).ordered().value()).isEqualTo(4);
+    }
+
+    /** Otherwise a faulty replica could hold up all requests, and the primary would be blamed. K = 64, P = 8. */
+    @Test
+    void requestsGoBeforeNullBatchesAlsoWhenThePipelineIsShallow() {
+        LoopbackCluster busy = new LoopbackCluster(TestCluster.pbft(4));
+        for (long second = 0; second < 4; second++) { // Each takes longer than the first, which lowers the depth to 1.
+            busy.request(0, "slow", 0, 1, 2, 3);
+            busy.clock(0, 1000 * second);
+            busy.run();
+        }
+        busy.lose((from, to, message) ->
+                message instanceof Commit commit && commit.sequenceNumber().value() == 12);
+        busy.deliver(0, busy.sealer(3, 0).seal(new ReqCheckpoint(new ReplicaId(3), new SequenceNumber(5))));
+        assertThat(busy.status(0).ordered().value()).isEqualTo(12);
+
+        busy.request(0, "waiting", 0, 1, 2, 3);
+        busy.run();
+        busy.lose((from, to, message) -> false);
+        busy.tick(3);
+
+        assertThat(busy.notices(Notice.RequestExecuted.class))
+                .last()
+                .extracting(Notice.RequestExecuted::sequenceNumber)
+                .isEqualTo(new SequenceNumber(13));
     }
 }

@@ -107,9 +107,11 @@ public final class Proposer {
             lastRejoin = rejoin;
             propose(Batches.of(rejoin.get()));
         }
-        // On the way to the epoch's end, requests take the positions that null batches would get.
-        boolean hurries =
+        // On the way to the epoch's end or to a last checkpoint, requests take the positions that null batches would
+        // get.
+        boolean ends =
                 parts.epochEnd.needsMoreThan(lastProposed) && (!hasFilled || !parts.epochEnd.isFarFrom(lastProposed));
+        boolean hurries = ends || parts.orderlyStop.needsMoreThan(lastProposed);
         while (asked == null && parts.pool.hasReady() && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
             if (!hasRoom()) {
                 propose(Batches.nullBatch());
@@ -125,7 +127,7 @@ public final class Proposer {
                 propose(requests, Bytes.EMPTY);
             }
         }
-        while (asked == null && hurries && parts.epochEnd.needsMoreThan(lastProposed) && mayFill()) {
+        while (asked == null && ends && parts.epochEnd.needsMoreThan(lastProposed) && mayFill()) {
             hasFilled = true;
             propose(Batches.nullBatch());
         }
