@@ -179,6 +179,8 @@ final class SimulationTest {
         assertThat(all.of("store: INTACT")).isPositive();
         assertThat(all.of("store: LOST")).isPositive();
         assertThat(all.of("replica crashes at its disk")).isPositive();
+        assertThat(all.of("replica is closed")).isPositive();
+        assertThat(all.of("notice: ReadyToStop")).isPositive();
         assertThat(all.of("USIG: was ahead of the store")).isPositive();
         assertThat(all.of("USIG: a volatile counter is lost")).isPositive();
     }

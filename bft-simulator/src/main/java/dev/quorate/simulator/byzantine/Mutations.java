@@ -30,6 +30,7 @@ import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Stable;
@@ -85,6 +86,8 @@ final class Mutations {
         } else if (message instanceof Rejoin r) {
             // Another time, or once more with what was drawn before.
             return new Rejoin(sender, r.incarnation() + random.below(2), r.replaces(), r.nonce(), r.usig());
+        } else if (message instanceof ReqCheckpoint r) {
+            return new ReqCheckpoint(sender, near(r.sequenceNumber(), random));
         } else if (message instanceof ReqViewChange r) {
             return new ReqViewChange(sender, near(r.view(), random));
         } else if (message instanceof ViewChange v) {
@@ -181,6 +184,8 @@ final class Mutations {
             return new Status(sender, s.view(), s.waiting(), s.stable(), s.executed());
         } else if (message instanceof Rejoin r) {
             return new Rejoin(sender, r.incarnation(), r.replaces(), r.nonce(), r.usig());
+        } else if (message instanceof ReqCheckpoint r) {
+            return new ReqCheckpoint(sender, r.sequenceNumber());
         } else if (message instanceof ReqViewChange r) {
             return new ReqViewChange(sender, r.view());
         } else if (message instanceof ViewChange v) {

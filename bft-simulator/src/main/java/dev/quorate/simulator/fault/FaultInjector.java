@@ -20,6 +20,9 @@ public final class FaultInjector {
     /** How long it takes until a broken connection is noticed. */
     private static final long DETECTION_NANOS = 100_000_000;
 
+    /** The share of stops in which the replica is closed, and does not crash. */
+    private static final double ORDERLY_STOPS = 0.25;
+
     private final World world;
     private final List<Peer> everybody;
     private final Function<Peer, Optional<SimReplica>> replicaOf;
@@ -103,7 +106,9 @@ public final class FaultInjector {
             case PAUSE -> replicas(fault, SimReplica::pause);
             case WRONG_CLOCK -> setClocks(fault, Duration.ofHours(fault.strength()));
             case CRASH, CRASH_WITHOUT_DISK -> {
-                replicas(fault, SimReplica::crash);
+                boolean isOrderly =
+                        world.seed().stream("orderly stop", fault.index()).chance(ORDERLY_STOPS);
+                replicas(fault, isOrderly ? SimReplica::close : SimReplica::crash);
                 noticeLater(fault);
             }
             case SLOW_DISK -> replicas(fault, replica -> replica.disk().faults().setSlowness(fault.strength()));

@@ -16,6 +16,8 @@ import java.io.IOException;
  * virtual time. It runs one {@link EpochRun} after the other.
  */
 final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
+    private static final long CHECKPOINT_TIMEOUT_NANOS = 200_000_000;
+
     private final World world;
     private final SimReplica replica;
     private final ReplicaLifecycle lifecycle;
@@ -25,6 +27,7 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
 
     private EpochRun epoch;
     private boolean alive = true;
+    private boolean closing;
 
     ProcessRun(World world, SimReplica replica, ReplicaLifecycle lifecycle, Randomness random) {
         this.world = world;
@@ -89,6 +92,28 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
         beginEpoch();
         if (alive) {
             epoch.others().forEach(other -> world.network().reconnect(replica.peer(), other));
+        }
+    }
+
+    /** The replica is asked to stop. As in production, it first tries to reach a checkpoint. */
+    void beginClose() {
+        closing = true;
+        ifAlive(() -> epoch.handle(new Event.Stopping()));
+        closeAfter(CHECKPOINT_TIMEOUT_NANOS);
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    void closeAfter(long nanos) {
+        world.scheduler().after(nanos, () -> ifAlive(this::close));
+    }
+
+    /** Closes the store and the USIG, and ends the process. */
+    void close() {
+        if (alive && disk.succeeds(lifecycle::close)) {
+            replica.closed();
         }
     }
 

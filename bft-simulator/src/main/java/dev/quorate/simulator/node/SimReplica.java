@@ -124,8 +124,9 @@ public final class SimReplica implements SimNetwork.Node {
         return watched;
     }
 
+    /** Whether it runs, and is not being closed. */
     public boolean isUp() {
-        return process != null;
+        return process != null && !process.isClosing();
     }
 
     public boolean isPaused() {
@@ -261,6 +262,19 @@ public final class SimReplica implements SimNetwork.Node {
         return Bytes.wrap(secret.putLong(stream.nextLong()).putLong(world.now()).array());
     }
 
+    /** Stops it in an orderly way, which takes a while. A restart cuts that short. */
+    public void close() {
+        if (isUp()) {
+            process.beginClose();
+        }
+    }
+
+    /** Its store is closed. The power may still fail afterwards. */
+    void closed() {
+        world.note("replica is closed", id, "is closed");
+        end(ending());
+    }
+
     /** Stops it at once, by one of the ways in which that may happen. */
     public void crash() {
         crash(ending());
@@ -369,8 +383,11 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Starts it again, unless it is up. */
     public void restart(boolean withDisk) {
-        if (process != null) {
+        if (isUp()) {
             return;
+        }
+        if (process != null) {
+            process.close();
         }
         if (!withDisk) {
             disk.wipe();
@@ -463,6 +480,9 @@ public final class SimReplica implements SimNetwork.Node {
 
     void noticed(Notice notice) {
         world.coverage().countNotice(notice);
+        if (notice instanceof Notice.ReadyToStop) {
+            process.closeAfter(0);
+        }
         if (watched && notice instanceof Notice.Diverged diverged) {
             world.violated(new Violation(
                     "diverged",
