@@ -65,6 +65,7 @@ public interface Replica extends AutoCloseable {
         private Optional<Path> usig = Optional.empty();
         private Optional<StoreProvider> storage = Optional.empty();
         private boolean bootstrap;
+        private boolean acceptChangedResults;
         private ReplicaFiles files = ReplicaFiles.NONE;
 
         private Builder() {}
@@ -123,6 +124,16 @@ public interface Replica extends AutoCloseable {
         }
 
         /**
+         * Whether this start forgets which results the replica gave before. Otherwise a replica stops if replaying its log gives
+         * other ones. Clients may have been told those, so set this for one start only, when you have decided which version of
+         * the service is right. Default: false.
+         */
+        public Builder acceptChangedResults(boolean accept) {
+            this.acceptChangedResults = accept;
+            return this;
+        }
+
+        /**
          * The files that this replica starts from, kept up to date for its next start. Default:
          * {@link ReplicaFiles#NONE}.
          */
@@ -164,7 +175,16 @@ public interface Replica extends AutoCloseable {
             }
             return RuntimeProvider.find()
                     .start(new ReplicaSetup(
-                            cluster, identity, service, observer, listener, usig, storage, bootstrap, files));
+                            cluster,
+                            identity,
+                            service,
+                            observer,
+                            listener,
+                            usig,
+                            storage,
+                            bootstrap,
+                            files,
+                            acceptChangedResults));
         }
     }
 }

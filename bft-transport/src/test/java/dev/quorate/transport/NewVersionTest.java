@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -108,6 +109,24 @@ class NewVersionTest {
         startAll(WithFee::new);
 
         assertThat(add(100)).isEqualTo(Counter.add(100 * CALLS + 99));
+    }
+
+    /** The way out if some replicas have stored the results of one version, and some those of the other. */
+    @Test
+    void changedResultsCanBeAcceptedAndBindFromThenOn() throws Exception {
+        create(Protocol.PBFT);
+        deposit();
+        closeAllAtOnce();
+
+        for (int number = 0; number < 4; number++) {
+            replicas.add(folder.start(number, new WithFee(), builder -> builder.acceptChangedResults(true)));
+        }
+        assertThat(add(1)).isEqualTo(Counter.add(99 * CALLS));
+        closeAllAtOnce();
+
+        startAll(WithFee::new);
+        assertThat(add(1)).isEqualTo(Counter.add(99 * CALLS));
+        assertThat(replicas).allMatch(Replica::isRunning);
     }
 
     @ParameterizedTest

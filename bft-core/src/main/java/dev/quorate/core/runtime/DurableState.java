@@ -128,9 +128,9 @@ final class DurableState implements Closeable {
     /**
      * The first event of the protocol.
      *
-     * @param completed messages that the USIG has certified and the log lacks; they are stored now
+     * @param frames what the log lacks; they are stored now, and come last
      */
-    Event.Recovered recover(RecordReader reader, List<Bytes> completed) throws StoreException {
+    Event.Recovered recover(RecordReader reader, List<Bytes> frames) throws StoreException {
         List<Verified<? extends Message>> records = new ArrayList<>();
         SequenceNumber highest = reader.membership().config().epoch().begin();
         for (LogEntry.Logged record : found.records()) {
@@ -140,7 +140,7 @@ final class DurableState implements Closeable {
         Map<String, Bytes> metadata =
                 EarlierStreams.convert(store, reader.membership().config().epoch(), found.cells(), records);
         List<Verified<? extends Message>> added = new ArrayList<>();
-        for (Bytes frame : completed) {
+        for (Bytes frame : frames) {
             reader.read(frame).ifPresent(added::add);
         }
         if (!added.isEmpty()) {

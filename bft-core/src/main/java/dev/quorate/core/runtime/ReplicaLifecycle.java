@@ -6,9 +6,11 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.legacy.EarlierUsigs;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.Condition;
 import dev.quorate.core.storage.Durability;
@@ -23,6 +25,7 @@ import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -105,14 +108,20 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
 
         // 2. Write: the epoch, and what the USIG has certified and the log lacks.
         store.begin(config());
-        List<Bytes> completed = List.of();
+        List<Bytes> added = new ArrayList<>();
         if (usig.get().isPresent()) {
             usig.noteGeneration(known);
-            completed = usig.completeDrafts(known);
+            added.addAll(usig.completeDrafts(known));
+        }
+        if (setup.acceptChangedResults()) {
+            log.warn("{} accepts changed results: it does not check this replay", membership.self());
+            Results voiding =
+                    ReplayCheck.voiding(membership.self(), config().epoch().begin());
+            added.add(current.core().sealer().seal(voiding).frame());
         } else if (config().usig().isEmpty()) {
             store.forgetCounter();
         }
-        firstEvent = store.recover(new RecordReader(membership, current.core().validator()), completed);
+        firstEvent = store.recover(new RecordReader(membership, current.core().validator()), added);
         if (usig.get().isPresent()) {
             usig.onRecovered();
         }

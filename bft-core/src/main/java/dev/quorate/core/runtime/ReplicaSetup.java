@@ -22,6 +22,7 @@ import java.util.Optional;
  *     as the first
  * @param bootstrap whether an empty store means that the replica never ran before
  * @param files what the replica is started from
+ * @param acceptChangedResults whether a replay may give other results than the stored ones
  */
 public record ReplicaSetup(
         ClusterConfig cluster,
@@ -32,7 +33,8 @@ public record ReplicaSetup(
         Optional<Path> usig,
         Optional<StoreProvider> storage,
         boolean bootstrap,
-        ReplicaFiles files) {
+        ReplicaFiles files,
+        boolean acceptChangedResults) {
     /** The setup of a replica whose key never changes. */
     public ReplicaSetup(
             ClusterConfig cluster,
@@ -43,7 +45,7 @@ public record ReplicaSetup(
             Optional<Path> usig,
             Optional<StoreProvider> storage,
             boolean bootstrap) {
-        this(cluster, identity, service, observer, listener, usig, storage, bootstrap, ReplicaFiles.NONE);
+        this(cluster, identity, service, observer, listener, usig, storage, bootstrap, ReplicaFiles.NONE, false);
     }
 
     public ReplicaSetup {

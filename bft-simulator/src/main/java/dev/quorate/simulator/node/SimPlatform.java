@@ -33,7 +33,8 @@ record SimPlatform(World world, SimReplica replica) implements Platform, Replica
                 Optional.of(Path.of("usig-" + replica.id().value())),
                 Optional.of(store),
                 bootstrap,
-                this);
+                this,
+                false);
     }
 
     private Identity firstKey() {

@@ -50,6 +50,11 @@ public final class ReplayCheck {
         this.effects = effects;
     }
 
+    /** The record that voids all earlier ones of a replica. */
+    public static Results voiding(ReplicaId replica, SequenceNumber at) {
+        return new Results(replica, at, NONE);
+    }
+
     /** A record of an earlier run, in the order of the log. */
     public void recall(Results record) {
         if (record.digest().equals(NONE)) {
@@ -102,7 +107,7 @@ public final class ReplayCheck {
         effects.add(new Effect.Halt("its service gives other results at " + at + " than it gave before the restart."
                 + " If the service is a new version: start all replicas with the old one, stop the clients, stop the"
                 + " replicas in an orderly way, and then start the new one. Otherwise the service is not deterministic:"
-                + " correct it, and move this replica's store away"));
+                + " correct it. To go on with the other results, start this replica once with acceptChangedResults"));
     }
 
     /** The replica's state is wrong, and so may its results be. Once it has fetched the right state, it owes them nothing. */

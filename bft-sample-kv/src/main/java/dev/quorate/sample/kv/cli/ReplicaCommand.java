@@ -58,6 +58,11 @@ final class ReplicaCommand implements Callable<Integer> {
     private Durability durability;
 
     @Option(
+            names = "--accept-changed-results",
+            description = "Go on even if replaying the log gives other results than clients may have been told.")
+    private boolean acceptChangedResults;
+
+    @Option(
             names = "--bootstrap",
             description = "This replica never ran before, although replica-ID.new, which says so, is not there.")
     private boolean bootstrap;
@@ -89,6 +94,7 @@ final class ReplicaCommand implements Callable<Integer> {
         Replica.Builder builder = Replica.builder()
                 .cluster(config)
                 .identity(identity)
+                .acceptChangedResults(acceptChangedResults)
                 .service(new KeyValueStore(folder.storeBytes()))
                 .storage(store)
                 .bootstrap(bootstrap || PrivateFiles.exists(firstStart))
