@@ -28,6 +28,9 @@ final class CertifiedSender {
     private long drafts;
     private long durable;
 
+    /** Whether a report has been requested since the last message was certified, because the USIG is full. */
+    private boolean awaitsRoom;
+
     /** @param certified gets each message with its UI, before any other replica does */
     CertifiedSender(ReplicaParts parts, Consumer<Verified<ReplicaMessage>> certified) {
         this.parts = parts;
@@ -64,9 +67,13 @@ final class CertifiedSender {
         while (!queue.isEmpty() && queue.element().ticket() <= durable) {
             if (!parts.sealer.canCertify()) {
                 // The USIG has room again once the messages that it has certified are durable.
-                parts.effects.add(new Effect.ReportKept(durable));
+                if (!awaitsRoom) {
+                    awaitsRoom = true;
+                    parts.effects.add(new Effect.ReportKept(durable));
+                }
                 return;
             }
+            awaitsRoom = false;
             certified.accept(parts.sealer.seal(queue.remove().message()));
         }
     }

@@ -1,12 +1,7 @@
 package dev.quorate.simulator.broken;
 
-import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Identity;
-import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.MessageType;
-import dev.quorate.core.runtime.ReplicaCore;
-import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.LogEntry;
@@ -16,10 +11,10 @@ import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.Snapshot;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.core.wire.Drafts;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Replicas whose stores, or USIGs, have one mistake each. */
@@ -51,6 +46,7 @@ public final class BrokenStores {
     /** The same with what is said to other replicas: only clients are answered too early. */
     public static CoreFactory answeringEarly() {
         return BrokenCores.delaying(effect -> effect instanceof Effect.Persist
+                || effect instanceof Effect.ReportKept
                 || effect instanceof Effect.Send
                 || effect instanceof Effect.Broadcast);
     }
@@ -83,16 +79,10 @@ public final class BrokenStores {
         return frame.unsafeArray()[2 + 16 + 1];
     }
 
-    /** Replicas that do not note what they have their USIG certify. */
+    /** Replicas that do not store the drafts of what their USIG certifies. */
     public static CoreFactory withoutDrafts() {
-        return new CoreFactory() {
-            @Override
-            public ReplicaCore replica(
-                    ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
-                return ReplicaCore.create(
-                        config, identity, service, Optional.of(new ReplicaUsig(usig.own(), usig.all())));
-            }
-        };
+        return BrokenCores.notSaying(
+                effect -> effect instanceof Effect.Persist persist && Drafts.isDraft(persist.record()));
     }
 
     private static final class Late implements ReplicaStore {
