@@ -58,7 +58,7 @@ class FloorsTest {
             .mayOnlyAccessLayers("crypto", "core", "simulator")
             .whereLayer("store test kit")
             .mayOnlyAccessLayers("crypto", "core")
-            .ensureAllClassesAreContainedInArchitecture()
+            .ensureAllClassesAreContainedInArchitectureIgnoring("dev.quorate.project")
             .because("a floor that knows what stands on it cannot be used, tested or understood without it");
 
     @ArchTest

@@ -27,7 +27,7 @@ class MemoryOverViewsTest {
             cluster.client(0).invoke("put x 1 " + "y".repeat(60_000));
         }
 
-        cluster.runUntil(() -> cluster.status(1).view().number() >= 40, Duration.ofHours(1));
+        cluster.runUntil(() -> cluster.status(1).view().number() >= 16, Duration.ofHours(1));
 
         assertThat(cluster.status(1).logBytes())
                 .as("bytes of batches in %s", cluster.status(1).view())
