@@ -39,7 +39,7 @@ final class BrokenProtocolsTest {
                 cores("executes what is proposed", 2, BrokenCores.replicas(() -> new BrokenParts.ExecutesEarly(0))),
                 cores("executes with one PREPARE", 16, BrokenCores.replicas(() -> new BrokenParts.ExecutesEarly(1))),
                 cores("session table not checked", 3, BrokenCores.replicas(BrokenParts.ForgetfulSessions::new)),
-                cores("an epoch begins without sessions", 12, BrokenCores.replicas(BrokenParts.NewSessions::new)),
+                cores("an epoch begins without sessions", 18, BrokenCores.replicas(BrokenParts.NewSessions::new)),
                 cores("executes beyond the end of an epoch", 12, BrokenCores.replicas(BrokenParts.NoEnd::new)),
                 cores("checkpoint roots not compared", 41, BrokenCores.replicas(BrokenParts.AnyRoot::new)),
                 cores("a new view begins empty", 2, BrokenCores.replicas(BrokenParts.EmptyNewView::new)),
@@ -57,12 +57,11 @@ final class BrokenProtocolsTest {
     private static Stream<Arguments> ofMinBft() {
         return Stream.of(
                 minbft("certificate quorum one too small", 0, BrokenMinParts.SmallQuorum::new),
-                minbft("session table not checked", 11, BrokenMinParts.ForgetfulSessions::new),
+                minbft("session table not checked", 13, BrokenMinParts.ForgetfulSessions::new),
                 minbft("an epoch begins without sessions", 18, BrokenMinParts.NewSessions::new),
                 minbft("executes beyond the end of an epoch", 14, BrokenMinParts.NoEnd::new),
                 minbft("checkpoint roots not compared", 4, BrokenMinParts.AnyRoot::new),
                 minbft("gaps accepted", 5, BrokenMinParts.AcceptsGaps::new),
-                minbft("proposals accepted in any order", 53, BrokenMinParts.AnyOrder::new),
                 minbft("a view rests on too few replicas", 65, BrokenMinParts.FewLeft::new),
                 minbft("a new primary names what it cannot propose", 71, BrokenMinParts.NamesWithoutBatches::new),
                 minbft("a stream begins at anybody's word", 16, BrokenMinParts.AnybodysWord::new),

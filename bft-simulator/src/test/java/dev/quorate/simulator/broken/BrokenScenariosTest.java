@@ -207,6 +207,10 @@ final class BrokenScenariosTest {
                         MinViewScripts::v3TheFirstProposalWins,
                         BrokenCores.minbft(BrokenMinParts.LastCounterWins::new)),
                 script(
+                        "MinBFT: V3 proposals in any order",
+                        MinViewScripts::v3TheSecondProposalGetsNoVote,
+                        BrokenCores.minbft(BrokenMinParts.AnyOrder::new)),
+                script(
                         "MinBFT: V5 proposed",
                         MinViewScripts::v5ABeginningThatLeavesOutWhatIsCommitted,
                         BrokenCores.minbft(BrokenMinParts.AnyBeginning::new)),

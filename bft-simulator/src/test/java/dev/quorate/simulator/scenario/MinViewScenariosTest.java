@@ -34,6 +34,12 @@ final class MinViewScenariosTest {
     }
 
     @Test
+    @DisplayName("V3 a second batch for a position at which only faulty replicas have voted")
+    void v3TheSecondProposalGetsNoVote() {
+        MinViewScripts.v3TheSecondProposalGetsNoVote(CoreFactory.PRODUCTION);
+    }
+
+    @Test
     @DisplayName("V7 the next primary lacks the stable checkpoint, and the others have forgotten what was before")
     void v7TheNextPrimaryLacksTheStableCheckpoint() {
         MinViewScripts.v7TheNextPrimaryLacksTheStableCheckpoint(CoreFactory.PRODUCTION);

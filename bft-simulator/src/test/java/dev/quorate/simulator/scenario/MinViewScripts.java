@@ -19,6 +19,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.CoreFactory;
 import java.time.Duration;
 import java.util.List;
@@ -195,6 +196,30 @@ public final class MinViewScripts {
         away.open();
         accomplice.leaveFor(1);
         accomplice.tell(1, 2, 4);
+        scenario.client(1).send(other, 1, 2, 4);
+        requireAlike(scenario, 1, 2, one);
+    }
+
+    /**
+     * V3: the primary's first batch at a position is too old for the correct replicas, and only an accomplice votes for it. The next
+     * view prefers that one, so nobody may vote for a second batch there.
+     */
+    public static void v3TheSecondProposalGetsNoVote(CoreFactory cores) {
+        Scenario scenario = start(2, cores, 0, 3);
+        MinLiar primary = new MinLiar(scenario, 0);
+        MinLiar accomplice = new MinLiar(scenario, 3);
+        Valve away = scenario.lose(Flow.all().across(4));
+        Verified<Request> one = scenario.client(0).sign(1, "put x 5");
+        Verified<Request> other = scenario.client(1).sign(1, "put x 6");
+        accomplice.vote(primary.propose(0, 1, Batches.of(List.of(one), 0, Bytes.EMPTY, Bytes.EMPTY)));
+        primary.propose(0, 1, Batches.nullBatch());
+        accomplice.leaveFor(1);
+        primary.tell(1, 2);
+        accomplice.tell(1, 2);
+        scenario.runFor(Duration.ofMillis(50));
+        assertThat(scenario.status(1).executed().value()).isZero();
+
+        away.open();
         scenario.client(1).send(other, 1, 2, 4);
         requireAlike(scenario, 1, 2, one);
     }
