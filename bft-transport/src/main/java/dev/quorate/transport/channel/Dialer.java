@@ -287,7 +287,7 @@ public final class Dialer {
 
     private void retry(Throwable failure) {
         dialled();
-        if (closed) {
+        if (closed || loop.isShuttingDown()) {
             return;
         }
         if (failure != null && !saidUnreachable && addresses.isEmpty()) {
