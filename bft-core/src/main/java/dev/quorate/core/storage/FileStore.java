@@ -294,7 +294,7 @@ public final class FileStore implements ReplicaStore {
         if (log == null) {
             throw new StoreException(
                     Reason.LOST,
-                    "binding records were lost from the store in " + disk
+                    "stored votes were lost from the store in " + disk
                             + ": the replica has to start over and rejoin before it may send anything");
         }
     }

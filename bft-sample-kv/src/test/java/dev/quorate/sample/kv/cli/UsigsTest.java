@@ -83,7 +83,7 @@ class UsigsTest {
     @Tag("long")
     void aCounterInALogThatIsNotSyncedIsRefused() throws Exception {
         Path folder = minbft("log", Map.of("counter", "log"));
-        assertRefused(folder, "its durability is async", "--durability", "async");
+        assertRefused(folder, "the replica's durability is async", "--durability", "async");
         assertRefused(folder, "counter: \"synced\"", "--durability", "memory");
     }
 
@@ -93,7 +93,7 @@ class UsigsTest {
         Path folder = minbft("volatile", Map.of("counter", "volatile"));
         String forgotten = "does not remember what it sent before (the counter of its USIG was lost)";
         assertThat(Cli.startAndStop(folder)).doesNotContain(forgotten);
-        assertThat(Cli.startAndStop(folder)).contains(forgotten).doesNotContain("goes on from its store");
+        assertThat(Cli.startAndStop(folder)).contains(forgotten).doesNotContain("recovered from its store");
     }
 
     /** All answer, and nothing will ever be executed again. */

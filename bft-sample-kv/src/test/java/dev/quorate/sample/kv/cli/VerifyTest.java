@@ -70,7 +70,7 @@ class VerifyTest {
         String forgotten = "does not remember what it sent before";
         assertThat(Cli.startAndStop(folder.path())).doesNotContain(forgotten);
         assertThat(Cli.startAndStop(folder.path()))
-                .contains("goes on from its store")
+                .contains("recovered from its store")
                 .doesNotContain(forgotten);
         LocalCluster.delete(folder.storeDirectory(0));
         assertThat(Cli.startAndStop(folder.path())).contains(forgotten, "its store is empty");
