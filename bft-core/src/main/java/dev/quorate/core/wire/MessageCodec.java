@@ -133,11 +133,7 @@ final class MessageCodec {
                     CertificateCodec.viewChange(envelope.sender(), Wire.ViewChange.parseFrom(payload), bounds);
                 case NEW_VIEW -> CertificateCodec.newView(envelope.sender(), Wire.NewView.parseFrom(payload), bounds);
                 case COMMITTED -> committed(envelope.sender(), Wire.Committed.parseFrom(payload));
-                case FETCH_COMMITTED ->
-                    new FetchCommitted(
-                            new ReplicaId(envelope.sender()),
-                            new SequenceNumber(number(
-                                    Wire.FetchCommitted.parseFrom(payload).getAfter())));
+                case FETCH_COMMITTED -> fetchCommitted(envelope.sender(), Wire.FetchCommitted.parseFrom(payload));
                 case FETCH_BATCH -> fetchBatch(envelope.sender(), Wire.FetchBatch.parseFrom(payload));
                 case RESULTS -> results(envelope.sender(), Wire.Results.parseFrom(payload));
                 case REQ_CHECKPOINT -> reqCheckpoint(envelope.sender(), Wire.ReqCheckpoint.parseFrom(payload));
@@ -275,6 +271,13 @@ final class MessageCodec {
                 number(wire.getReplaces()),
                 own(wire.getNonce()),
                 own(wire.getUsig()));
+    }
+
+    /** The answer names the next position, so that has to be in range, too. */
+    private static FetchCommitted fetchCommitted(int sender, Wire.FetchCommitted wire) {
+        SequenceNumber after = new SequenceNumber(number(wire.getAfter()));
+        number(after.next().value());
+        return new FetchCommitted(new ReplicaId(sender), after);
     }
 
     private static Results results(int sender, Wire.Results wire) {

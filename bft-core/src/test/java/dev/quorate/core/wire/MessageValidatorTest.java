@@ -16,10 +16,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Commit;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
@@ -203,6 +205,16 @@ class MessageValidatorTest {
         Envelope envelope =
                 new Envelope(CONFIG.clusterId(), MessageType.INSPECTION, 1, 0, payload, Bytes.EMPTY, Bytes.EMPTY);
         assertThat(rejected(frame(envelope), fromReplica(1))).isEqualTo(RejectionReason.MALFORMED);
+    }
+
+    @Test
+    @DisplayName("X1: a question whose answer would be out of range is rejected")
+    void x1NothingFollowsTheLastPosition() {
+        Bytes frame = WireFixture.CLUSTER
+                .replicaSealer(1)
+                .seal(new FetchCommitted(new ReplicaId(1), new SequenceNumber(MessageCodec.MAX_NUMBER)))
+                .frame();
+        assertThat(rejected(frame, fromReplica(1))).isEqualTo(RejectionReason.MALFORMED);
     }
 
     @Test

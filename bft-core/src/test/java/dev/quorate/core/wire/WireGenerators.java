@@ -89,7 +89,8 @@ final class WireGenerators {
                                 replicas(), sequenceNumbers(), digests().list().ofMaxSize(20))
                         .as(Committed::new);
             case FETCH_COMMITTED ->
-                Combinators.combine(replicas(), sequenceNumbers()).as(FetchCommitted::new);
+                Combinators.combine(replicas(), sequenceNumbers().filter(at -> at.value() < MessageCodec.MAX_NUMBER))
+                        .as(FetchCommitted::new);
             case FETCH_BATCH ->
                 Combinators.combine(replicas(), sequenceNumbers(), digests()).as(FetchBatch::new);
             case RESULTS ->
