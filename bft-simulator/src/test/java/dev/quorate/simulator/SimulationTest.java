@@ -82,6 +82,12 @@ final class SimulationTest {
                 .requireHolds();
     }
 
+    /** It sleeps through a whole spell of MinBFT, and uses its counter only when it passes through that epoch. */
+    @Test
+    void anOperatorNamesNoCounterThatAReplicaHasYetToUse() {
+        Simulation.ofRegisters().manyChanges().run(3582).requireHolds();
+    }
+
     @Test
     void anOperatorThatMissesEveryHandoverAsksAgain() {
         Simulation.ofRegisters().manyChanges().run(3369).requireHolds();

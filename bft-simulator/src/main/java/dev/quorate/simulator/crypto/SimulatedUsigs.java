@@ -19,10 +19,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -45,7 +45,11 @@ public final class SimulatedUsigs {
     private final List<List<Usig>> former = new ArrayList<>();
 
     private final List<Integer> maxUnconfirmed = new ArrayList<>();
-    private final Set<ReplicaId> inUse = new HashSet<>();
+
+    /** The number of the epoch that each machine has entered last, and the highest number of one with counters. */
+    private final Map<ReplicaId, Long> entered = new TreeMap<>();
+
+    private long lastWithCounters = -1;
 
     /** The counters of {@code n} replicas, each of a kind that is drawn. */
     public SimulatedUsigs(int n, Randomness random) {
@@ -134,18 +138,17 @@ public final class SimulatedUsigs {
         return usigs.get(machine.value()).wasAhead();
     }
 
-    /** Notes whether the epoch that a replica has entered needs its counter. */
-    public void uses(ReplicaId machine, boolean isUsed) {
-        if (isUsed) {
-            inUse.add(machine);
-        } else {
-            inUse.remove(machine);
+    /** The replica on a machine has entered an epoch. */
+    public void entered(ReplicaId machine, ClusterConfig config) {
+        entered.put(machine, config.epoch().number());
+        if (config.usig().isPresent()) {
+            lastWithCounters = Math.max(lastWithCounters, config.epoch().number());
         }
     }
 
-    /** Whether a replica is in an epoch that needs its counter. Until it leaves, the counter must not be replaced. */
+    /** Whether a replica has not left the last epoch with counters yet. It may still use its own, which must not be replaced. */
     public boolean isInUse(ReplicaId machine) {
-        return inUse.contains(machine);
+        return entered.getOrDefault(machine, Long.MAX_VALUE) <= lastWithCounters;
     }
 
     /** The counter of a replica that has no use for one now, as it will be when it has: never used. */

@@ -213,7 +213,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Its process begins an epoch, after a start or after the epoch before. */
     void entered(ClusterConfig config, Event.Recovered first) {
-        world.usigs().uses(id, config.usig().isPresent());
+        world.usigs().entered(id, config);
         if (first.amnesic() && world.usigs().of(id).durability() == UsigDurability.VOLATILE) {
             world.note("USIG: a volatile counter is lost", id, "has lost the counter of its USIG");
             mayForget = true;
