@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In MinBFT, too, a lie is worth something only if it is believed. */
@@ -270,6 +271,7 @@ final class MinBftLiesTest {
 
     /** The first seeds are those in which most of them are told. */
     @Test
+    @Tag("long")
     void eachLieIsToldInSomeRunAndSurvived() {
         Set<LieDetector.Lie> told = EnumSet.noneOf(LieDetector.Lie.class);
         Iterator<Long> seeds = LongStream.concat(LongStream.of(236, 375, 222), LongStream.range(0, 400))

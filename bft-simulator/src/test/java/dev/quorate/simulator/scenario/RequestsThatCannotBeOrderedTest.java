@@ -7,6 +7,7 @@ import dev.quorate.core.message.Request;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Faulty clients send request 2 of a session without request 1, once, and are never heard again. All replicas are correct. */
@@ -15,6 +16,7 @@ class RequestsThatCannotBeOrderedTest {
 
     @Test
     @DisplayName("L3 they do not keep out a correct client's request that is larger than each of theirs")
+    @Tag("long")
     void l3TheyDoNotKeepOutOtherClients() {
         int faulty = 68;
         Scenario cluster = start(faulty);
