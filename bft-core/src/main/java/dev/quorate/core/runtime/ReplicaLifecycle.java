@@ -180,7 +180,8 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
                         ? "its store is empty, but its USIG was used before"
                         : "its store is empty; if it never ran before, start it with bootstrap";
             case INTACT -> "the counter of its USIG was lost";
-            case LOST, REJOINING -> "stored votes were lost";
+            case LOST -> "stored votes were lost";
+            case REJOINING -> "its votes had been lost before this start";
         };
     }
 
