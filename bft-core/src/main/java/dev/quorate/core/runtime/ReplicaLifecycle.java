@@ -112,14 +112,14 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         if (usig.get().isPresent()) {
             usig.noteGeneration(known);
             added.addAll(usig.completeDrafts(known));
+        } else if (config().usig().isEmpty()) {
+            store.forgetCounter();
         }
         if (setup.acceptChangedResults()) {
             log.warn("{} accepts changed results: it does not check this replay", membership.self());
             Results voiding =
                     ReplayCheck.voiding(membership.self(), config().epoch().begin());
             added.add(current.core().sealer().seal(voiding).frame());
-        } else if (config().usig().isEmpty()) {
-            store.forgetCounter();
         }
         firstEvent = store.recover(new RecordReader(membership, current.core().validator()), added);
         if (usig.get().isPresent()) {
