@@ -2,13 +2,7 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
-import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.message.Checkpoint;
-import dev.quorate.core.message.Commit;
-import dev.quorate.core.message.Message;
-import dev.quorate.core.message.MessageType.Proof;
-import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.Handovers;
@@ -16,23 +10,17 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.TimerId;
-import dev.quorate.core.wire.Drafts;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
-import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.check.OperationsDigest;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,18 +47,14 @@ final class EpochRun {
     private final Places places;
     private final List<Peer> others;
     private final Handovers handovers;
-    private final ExecutionLog executions = new ExecutionLog();
+    /** Empty for a faulty replica. */
+    private final Optional<ReplicaWatch> watch;
     /** Looked up only, never iterated over. */
     private final Map<TimerId, Scheduler.Cancellable> timers = new HashMap<>();
 
     private final Randomness random;
-    /** What the checkers have seen last; null at first. */
-    private ProtocolStatus shown;
 
     private boolean alive = true;
-    /** Whether the state machine has ended its epoch. It ignores all further events. */
-    private boolean left;
-
     private boolean draining;
 
     EpochRun(World world, SimReplica replica, ProcessRun process, Randomness random) {
@@ -89,6 +73,9 @@ final class EpochRun {
                 .toList();
         this.handovers = current.membership().handovers();
         this.effects = new EffectQueue(process.lifecycle(), process.disk(), this::apply);
+        this.watch = replica.isWatched()
+                ? Optional.of(new ReplicaWatch(replica.id(), core, config, new Watched()))
+                : Optional.empty();
     }
 
     void end() {
@@ -141,17 +128,6 @@ final class EpochRun {
     }
 
     void start(Event.Recovered recovered) {
-        if (replica.isWatched()) {
-            world.show(new Observation.Kept(
-                    world.now(),
-                    replica.id(),
-                    recovered.records(),
-                    process.disk().isDurable()));
-            recovered
-                    .states()
-                    .keySet()
-                    .forEach(at -> world.show(new Observation.StateKept(world.now(), replica.id(), at)));
-        }
         give(recovered);
         handle(new Event.Started(replica.secret()));
     }
@@ -193,99 +169,20 @@ final class EpochRun {
             replica.stop("it threw " + e);
             return;
         }
-        if (replica.isWatched() && !left) {
-            watch(event, wanted);
-        }
-        left |= !wanted.isEmpty() && wanted.get(wanted.size() - 1) instanceof Effect.EndEpoch;
+        watch.ifPresent(it -> it.handled(event, wanted));
         effects.add(wanted);
         effects.apply();
     }
 
-    private void watch(Event event, List<Effect> wanted) {
-        if (event instanceof Event.Executed executed) {
-            List<RequestId> requests = new ArrayList<>();
-            for (Effect effect : wanted) {
-                if (effect instanceof Effect.Report report
-                        && report.notice() instanceof Notice.RequestExecuted done
-                        && !world.changes().contains(done.request())) {
-                    requests.add(done.request());
-                }
-            }
-            List<Operation> given = executions.take(executed.sequenceNumber());
-            world.show(new Observation.Executed(
-                    world.now(),
-                    replica.id(),
-                    executed.sequenceNumber(),
-                    requests,
-                    OperationsDigest.of(given),
-                    given,
-                    executed.results()));
-        }
-        if (event instanceof Event.ClockRead) {
-            return; // Adds nothing to what the replica holds, and the event that it comes with follows at once.
-        }
-        ProtocolStatus status = status();
-        if (!status.equals(shown)) {
-            shown = status;
-            world.show(new Observation.StatusSampled(world.now(), replica.id(), status));
-        }
-    }
-
-    private void kept(Bytes record) {
-        if (!replica.isWatched()) {
-            return;
-        }
-        Optional<Digest> draft = config.usig().isPresent() ? Drafts.digestOf(record) : Optional.empty();
-        List<Verified<? extends Message>> messages = new ArrayList<>();
-        if (draft.isPresent()) {
-            world.show(new Observation.DraftKept(world.now(), replica.id(), draft.get()));
-        } else {
-            validOwn(record).ifPresent(messages::add);
-        }
-        world.show(new Observation.Kept(
-                world.now(), replica.id(), messages, process.disk().isDurable()));
-    }
-
-    /** A replica checks what it makes as it checks what it receives. */
-    private Optional<Verified<? extends Message>> validOwn(Bytes frame) {
-        Validation validation = world.validatedFrames().of(frame, self(), core.validator(), context);
-        if (validation instanceof Validation.Accepted accepted) {
-            return Optional.of(accepted.message());
-        }
-        world.violated(new Violation("makes-valid", id() + " sends or stores what it would reject: " + validation));
-        return Optional.empty();
-    }
-
-    private void send(Verified<? extends Message> message, List<Peer> to) {
-        if (replica.isWatched() && validOwn(message.frame()).isPresent()) {
-            said(message);
-        }
-        outbox.send(message, to);
-    }
-
-    /** Shows the checkers what binds this replica. They have seen messages of earlier epochs, where it may have had another id. */
-    private void said(Verified<? extends Message> message) {
-        if ((message.message().type().proof() != Proof.CHANNEL || message.message() instanceof Commit)
-                && message.message() instanceof ReplicaMessage own
-                && own.replica().equals(id())
-                && message.envelope().membershipEpoch() == config.epoch().code()) {
-            world.show(new Observation.Said(world.now(), replica.id(), message));
-        }
-    }
-
     private void apply(Effect effect) {
+        watch.ifPresent(it -> it.applied(effect));
         if (effect instanceof Effect.Send send) {
-            send(send.message(), List.of(places.of(send.to())));
+            outbox.send(send.message(), List.of(places.of(send.to())));
         } else if (effect instanceof Effect.Broadcast broadcast) {
-            send(broadcast.message(), others);
-            if (replica.isWatched() && broadcast.message().message() instanceof Checkpoint own) {
-                world.show(
-                        new Observation.CheckpointTaken(world.now(), replica.id(), own.sequenceNumber(), own.root()));
-            }
+            outbox.send(broadcast.message(), others);
         } else if (effect instanceof Effect.SendToClient reply) {
             outbox.send(reply.reply(), List.of(new Peer.OfClient(reply.to())));
         } else if (effect instanceof Effect.Execute execute) {
-            executions.given(execute);
             process.service().give(execute, this::handle);
         } else if (effect instanceof Effect.ForService work) {
             if (work instanceof Effect.InstallState install
@@ -300,21 +197,19 @@ final class EpochRun {
         } else if (effect instanceof Effect.Report report) {
             world.journal().add(new SimEvent.Noticed(world.now(), id(), report.notice()));
             replica.noticed(report.notice());
-        } else if (effect instanceof Effect.Persist record) {
-            kept(record.record());
         } else if (effect instanceof Effect.EndEpoch end) {
-            send(end.handover(), others);
+            outbox.send(end.handover(), others);
             for (ClientInfo client : config.clients()) {
                 outbox.send(end.handover(), List.of(new Peer.OfClient(client.id())));
             }
-            process.nextEpoch(end, status().rejoining().isPresent());
+            process.nextEpoch(end);
         } else if (effect instanceof Effect.ReportKept asked) {
             handle(new Event.Kept(asked.ticket()));
         } else if (effect instanceof Effect.RenewUsig renew) {
             process.disk().succeeds(() -> handle(process.lifecycle().renew(renew)));
         } else if (effect instanceof Effect.Halt halt) {
-            replica.halt(halt.reason());
-        } else if (!(effect instanceof Effect.Discard)) {
+            replica.stop(halt.reason());
+        } else if (!(effect instanceof Effect.Discard || effect instanceof Effect.Persist)) {
             throw new IllegalStateException("the simulator does not know what to do with " + effect);
         }
     }
@@ -353,5 +248,37 @@ final class EpochRun {
     /** In the configuration that it is in. */
     private ReplicaId id() {
         return core.id();
+    }
+
+    private final class Watched implements ReplicaWatch.Driver {
+        @Override
+        public long now() {
+            return world.now();
+        }
+
+        @Override
+        public void show(Observation observation) {
+            world.show(observation);
+        }
+
+        @Override
+        public void violated(Violation violation) {
+            world.violated(violation);
+        }
+
+        @Override
+        public Validation validateOwn(Bytes frame) {
+            return world.validatedFrames().of(frame, self(), core.validator(), context);
+        }
+
+        @Override
+        public boolean isDurable() {
+            return process.disk().isDurable();
+        }
+
+        @Override
+        public boolean isChange(RequestId request) {
+            return world.changes().contains(request);
+        }
     }
 }

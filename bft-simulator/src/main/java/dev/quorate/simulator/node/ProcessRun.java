@@ -70,8 +70,7 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
         epoch.start(first);
     }
 
-    /** @param rejoins whether the replica had lost its store in the epoch that ends */
-    void nextEpoch(Effect.EndEpoch end, boolean rejoins) {
+    void nextEpoch(Effect.EndEpoch end) {
         world.note("epoch ends", replica.id(), "ends its epoch");
         epoch.end();
         try {
@@ -81,9 +80,6 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
         } catch (ConfigException e) {
             replica.halt("it cannot enter the next epoch: " + e.getMessage());
             return;
-        }
-        if (rejoins && !end.memory().amnesic()) {
-            replica.rejoined();
         }
         if (lifecycle.membership().removed()) {
             replica.removed();

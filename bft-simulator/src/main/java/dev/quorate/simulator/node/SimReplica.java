@@ -218,13 +218,11 @@ public final class SimReplica implements SimNetwork.Node {
             world.note("USIG: a volatile counter is lost", id, "has lost the counter of its USIG");
             mayForget = true;
         }
-        if (lived || first.amnesic()) {
-            remember(!first.amnesic());
+        if (watched && first.amnesic() && !mayForget) {
+            world.violated(new Violation(
+                    "memory", id + " finds that its store has lost something, though nothing was done to its disk"));
         }
         lived = true;
-        if (!config.epoch().isFirst()) {
-            show(new Observation.InEpoch(world.now(), id, config));
-        }
     }
 
     /** It is no member of the epoch that follows. */
@@ -241,17 +239,6 @@ public final class SimReplica implements SimNetwork.Node {
     void show(Observation observation) {
         if (watched) {
             world.show(observation);
-        }
-    }
-
-    private void remember(boolean intact) {
-        if (watched) {
-            world.show(new Observation.Restarted(world.now(), id, intact));
-            if (!intact && !mayForget) {
-                world.violated(new Violation(
-                        "memory",
-                        id + " finds that its store has lost something, though nothing was done to its disk"));
-            }
         }
     }
 
@@ -467,11 +454,6 @@ public final class SimReplica implements SimNetwork.Node {
         stop(reason);
     }
 
-    /** It had forgotten what it said, and takes part again. */
-    void rejoined() {
-        show(new Observation.Rejoined(world.now(), id));
-    }
-
     /** It cannot go on. */
     void stop(String reason) {
         world.note("replica stops", id, "stops: " + reason);
@@ -482,14 +464,6 @@ public final class SimReplica implements SimNetwork.Node {
         world.coverage().countNotice(notice);
         if (notice instanceof Notice.ReadyToStop) {
             process.closeAfter(0);
-        }
-        if (watched && notice instanceof Notice.Diverged diverged) {
-            world.violated(new Violation(
-                    "diverged",
-                    id + " is correct, and says that its state at " + diverged.sequenceNumber() + " is "
-                            + diverged.own() + ", while a quorum vouches for " + diverged.stable()
-                            + ". Either the service is not deterministic, or a certificate was formed that must not"
-                            + " exist."));
         }
     }
 
