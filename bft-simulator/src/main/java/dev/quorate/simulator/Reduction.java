@@ -64,6 +64,7 @@ public record Reduction(
                 plan.limits(),
                 plan.timing(),
                 plan.conditions(),
+                plan.healed(),
                 plan.clients().stream().map(this::apply).toList(),
                 Math.min(plan.activeClients(), clients.orElse(Integer.MAX_VALUE)),
                 plan.byzantineClients(),
@@ -77,6 +78,7 @@ public record Reduction(
                 plan.maxStartNanos(),
                 plan.faultPhaseNanos(),
                 plan.stateParts(),
+                plan.service(),
                 plan.fastReads(),
                 plan.changes(),
                 plan.hastyOperator());
@@ -94,7 +96,7 @@ public record Reduction(
 
     /** A faulty replica stays one of the faulty, even if it does nothing wrong any more. */
     private FaultyReplica apply(FaultyReplica replica) {
-        if (behaviours.isEmpty() || replica.nature().forgets()) {
+        if (behaviours.isEmpty() || !replica.nature().lies()) {
             return replica;
         }
         Set<String> kept = behaviours.get();

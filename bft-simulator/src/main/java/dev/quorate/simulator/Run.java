@@ -1,6 +1,7 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.ProtocolStatus;
@@ -9,10 +10,10 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.fault.RunPlan;
-import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.SimClient;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,12 +43,16 @@ final class Run {
     private final Set<Capability> capabilities;
     private final FaultInjector injector;
 
+    /** How many results correct clients have accepted since the last round began. */
+    private int results;
+
     Run(World world, RunPlan plan, SimCluster cluster, Set<Capability> capabilities) {
         this.world = world;
         this.plan = plan;
         this.cluster = cluster;
         this.capabilities = capabilities;
         this.injector = new FaultInjector(world, cluster.everybody(), cluster::replica, cluster::setClock);
+        world.observe(observation -> results += observation instanceof Observation.Completed ? 1 : 0);
     }
 
     /** Runs to the end, or to the first violation. */
@@ -58,10 +63,14 @@ final class Run {
         runUntil(plan.faultPhaseNanos(), () -> false);
         heal();
         long patience = excuse().isPresent() ? EXCUSED_NANOS : patience();
-        if (!clientsFinish(patience) && !(cluster.dismissStrandedClients() && clientsFinish(patience))) {
+        boolean served = clientsAreServed(patience) || (cluster.dismissStrandedClients() && clientsAreServed(patience));
+        injector.disarm();
+        if (!served) {
             complain(this::unfinished);
         } else if (!replicasCatchUp() && !(cluster.restartStranded() && replicasCatchUp())) {
             complain(this::uneven);
+        } else if (!convalescentsRecover()) {
+            complain(this::unrecovered);
         }
         sampleAll();
         world.finish();
@@ -77,6 +86,25 @@ final class Run {
                 || (cluster.config().epoch().number() > changes && replicasCatchUp());
     }
 
+    /** Replicas that have diverged repair their state, and those that have lost their store rejoin. */
+    private boolean convalescentsRecover() {
+        SequenceNumber stable = core().stream()
+                .flatMap(replica -> replica.status().stream())
+                .map(ProtocolStatus::stable)
+                .max(Comparator.naturalOrder())
+                .orElse(SequenceNumber.ZERO);
+        return runUntil(
+                world.now() + patience(),
+                () -> cluster.convalescents().stream().allMatch(replica -> hasRecovered(replica, stable)));
+    }
+
+    private static boolean hasRecovered(SimReplica replica, SequenceNumber stable) {
+        ProtocolStatus status = replica.status().orElseThrow();
+        return !replica.health().needsRepair(stable)
+                && status.rejoining().isEmpty()
+                && !stable.isAfter(status.executed());
+    }
+
     /** A primary that is as slow as it may be is not replaced: what clients asked for before takes longer then. */
     private long patience() {
         boolean dawdles =
@@ -87,10 +115,31 @@ final class Run {
     private void heal() {
         world.note("heal", "the network", "is timely from now on");
         injector.heal();
-        world.network().setConditions(LinkConditions.timely());
+        world.network().setConditions(plan.healed());
+        startLastRound(OPERATIONS_IN_LAST_ROUND);
+    }
+
+    private void startLastRound(int operations) {
+        results = 0;
         for (SimClient client : cluster.activeClients()) {
-            client.startLastRound(OPERATIONS_IN_LAST_ROUND);
+            client.startLastRound(operations);
         }
+    }
+
+    /** Clients with a timeout also finish by giving up. If all have done so, they try again until one gets a result. */
+    private boolean clientsAreServed(long patience) {
+        long deadline = world.now() + patience;
+        while (clientsFinish(patience)) {
+            if (results > 0
+                    || cluster.activeClients().isEmpty()
+                    || world.violation().isPresent()) {
+                return true;
+            } else if (world.now() > deadline) {
+                return false;
+            }
+            startLastRound(1);
+        }
+        return false;
     }
 
     /** Whether {@code condition} came true before {@code deadlineNanos}; a violation ends it, too. */
@@ -216,9 +265,19 @@ final class Run {
                 + standings();
     }
 
+    private String unrecovered() {
+        return patience() / SECOND
+                + " s after the correct replicas had caught up, one of these has not repaired its state, rejoined or caught up: "
+                + standings(cluster.convalescents()) + "the correct replicas: " + standings();
+    }
+
     private String standings() {
+        return standings(cluster.correctReplicas());
+    }
+
+    private static String standings(List<SimReplica> replicas) {
         StringBuilder text = new StringBuilder();
-        for (SimReplica replica : cluster.correctReplicas()) {
+        for (SimReplica replica : replicas) {
             text.append(replica.id()).append(' ').append(replica.status()).append("; ");
         }
         return text.toString();

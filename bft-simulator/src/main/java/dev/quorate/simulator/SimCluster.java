@@ -19,7 +19,6 @@ import dev.quorate.simulator.byzantine.ProposeMuch;
 import dev.quorate.simulator.byzantine.StaleReads;
 import dev.quorate.simulator.byzantine.Twins;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
-import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.kernel.Randomness;
@@ -140,7 +139,7 @@ final class SimCluster implements Operator.Machines {
         switch (nature) {
             case TWINS -> addTwins(id);
             case BYZANTINE -> addSingle(id, byzantine(id, faulty.orElseThrow().kinds()), false);
-            case AMNESIC -> addSingle(id, direct(id), true);
+            case AMNESIC, UNRELIABLE -> addSingle(id, direct(id), true);
             case VOLATILE -> {
                 world.usigs().set(id, UsigDurability.VOLATILE);
                 addSingle(id, direct(id), true);
@@ -183,10 +182,7 @@ final class SimCluster implements Operator.Machines {
 
     private long untrustedAmong(List<Peer> members) {
         return members.stream()
-                .filter(member -> isFaulty(member)
-                        || plan.faults().stream()
-                                .anyMatch(fault -> fault.kind() == Fault.Kind.WRONG_CLOCK
-                                        && fault.group().contains(member)))
+                .filter(member -> isFaulty(member) || plan.hasWrongClock(member))
                 .count();
     }
 
@@ -417,6 +413,20 @@ final class SimCluster implements Operator.Machines {
         List<Peer> members = new Places(operator.get().config()).all();
         return correctReplicas.stream()
                 .filter(replica -> members.contains(replica.peer()))
+                .toList();
+    }
+
+    /**
+     * The members that count among the f, but follow the protocol, run, and have no fault left. They have to recover by
+     * themselves.
+     */
+    List<SimReplica> convalescents() {
+        List<Peer> members = new Places(config()).all();
+        return plan.faulty().stream()
+                .filter(faulty -> !faulty.nature().lies())
+                .flatMap(faulty -> replica(new Peer.OfReplica(faulty.id())).stream())
+                .filter(replica -> replica.isUp() && members.contains(replica.peer()))
+                .filter(replica -> !plan.staysImpaired(replica.peer()) && !isStranded(replica))
                 .toList();
     }
 

@@ -16,13 +16,17 @@ import dev.quorate.simulator.check.ServiceModel;
 import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
+import dev.quorate.simulator.fault.Hardships;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.fault.Swarm;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.node.ErraticPredictor;
+import dev.quorate.simulator.node.ErraticService;
 import dev.quorate.simulator.node.LargeState;
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.node.PaddedResults;
 import dev.quorate.simulator.node.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +57,7 @@ public final class Simulation {
     private final Supplier<? extends ReplicatedService> services;
     private final OperationGenerator operations;
     private ServiceWords words = ServiceWords.BYTES;
-    /** Whether the command {@code simulate} runs the same. */
+    /** Whether the command {@code simulate} runs the same, with the built-in service. */
     private boolean isCommand;
 
     private Optional<Function<Bytes, Optional<Bytes>>> keys = Optional.empty();
@@ -62,6 +66,7 @@ public final class Simulation {
     private Protocol protocol = Protocol.PBFT;
     private OptionalInt replicas = OptionalInt.empty();
     private boolean manyChanges;
+    private boolean mild;
     private String signatureScheme = SimulatedSignatures.NAME;
     private Reduction reduction = Reduction.NONE;
     private CoreFactory cores = CoreFactory.PRODUCTION;
@@ -153,6 +158,15 @@ public final class Simulation {
         return this;
     }
 
+    /**
+     * Leaves out the hardships: unusual limits, a network that stays slow or broken, faults of the service, and faults at
+     * protocol events. The rest of each seed's plan stays the same.
+     */
+    public Simulation mild() {
+        this.mild = true;
+        return this;
+    }
+
     /** The signature scheme: {@link SimulatedSignatures} unless said otherwise, which is far faster than a real one. */
     public Simulation signatures(String scheme) {
         this.signatureScheme = scheme;
@@ -185,7 +199,8 @@ public final class Simulation {
 
     /** The plan of the run of a seed. */
     public RunPlan plan(long seed) {
-        return reduction.apply(Swarm.plan(new Seed(seed), protocol, signatureScheme, replicas, manyChanges));
+        RunPlan plan = Swarm.plan(new Seed(seed), protocol, signatureScheme, replicas, manyChanges);
+        return reduction.apply(mild ? plan : Hardships.add(new Seed(seed), plan, isCommand));
     }
 
     /** Runs one seed. */
@@ -244,10 +259,22 @@ public final class Simulation {
                 config.usig());
     }
 
+    /** The service as a replica runs it. */
     private ReplicatedService service(RunPlan plan) {
-        ReplicatedService service = services.get();
-        boolean mayGrow = plan.stateParts() > 0 && !(service instanceof PredictingService);
-        return mayGrow ? new LargeState(service, plan.stateParts()) : service;
+        ReplicatedService service = faultless(plan);
+        if (plan.stateParts() > 0 && !(service instanceof PredictingService)) {
+            service = new LargeState(service, plan.stateParts());
+        }
+        if (plan.service().predicts()) {
+            return new ErraticPredictor(service, plan.limits().get(Limit.MAX_PREDICTION_BYTES));
+        }
+        return plan.service().erratic() ? new ErraticService(service) : service;
+    }
+
+    /** The service whose results the checkers expect. */
+    private ReplicatedService faultless(RunPlan plan) {
+        int padding = plan.service().maxPaddingBytes();
+        return padding > 0 ? new PaddedResults(services.get(), padding) : services.get();
     }
 
     private List<Checker> checkers(World world, RunPlan plan) {
@@ -256,10 +283,10 @@ public final class Simulation {
             correct.add(new ClientId(i));
         }
         List<Checker> checkers = new ArrayList<>(Invariants.of(world.members().config(), correct));
-        checkers.add(new ReplayChecker(services, plan.limits(), words));
+        checkers.add(new ReplayChecker(() -> faultless(plan), plan.limits(), words));
         if (keys.isPresent() && (plan.byzantineClients() + plan.newClients() == 0 || faultyOperations.isPresent())) {
             checkers.add(new LinearizabilityChecker<>(
-                    new ServiceModel(services, plan.limits().get(Limit.MAX_RESULT_BYTES), keys.get())));
+                    new ServiceModel(() -> faultless(plan), plan.limits().get(Limit.MAX_RESULT_BYTES), keys.get())));
         }
         return checkers;
     }
@@ -304,6 +331,9 @@ public final class Simulation {
         replicas.ifPresent(n -> command.append(" --replicas ").append(n));
         if (manyChanges) {
             command.append(" --changes");
+        }
+        if (mild) {
+            command.append(" --mild");
         }
         if (!plan.signatureScheme().equals(SimulatedSignatures.NAME)) {
             command.append(" --signatures ").append(plan.signatureScheme());

@@ -13,6 +13,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What runs are like; that they keep every invariant is in {@link SimulationPropertiesTest}. */
 final class SimulationTest {
+    /** For seeds that were recorded without hardships, which would make other runs of them. */
+    private static Simulation recorded() {
+        return Simulation.ofRegisters().mild();
+    }
+
     @Test
     void anotherSeedGivesAnotherRun() {
         assertThat(Simulation.ofRegisters().run(1).digest())
@@ -34,69 +39,61 @@ final class SimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {5389, 8249, 9266})
     void whoRestartsWithoutTheStateKeepsItsWord(long seed) {
-        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(seed).requireHolds();
+        recorded().protocol(Protocol.MINBFT).run(seed).requireHolds();
     }
 
     /** The batches that it handles again move its window. */
     @Test
     void whoRestartsHoldsNoMoreThanBefore() {
-        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(27686).requireHolds();
+        recorded().protocol(Protocol.MINBFT).run(27686).requireHolds();
     }
 
     /** A USIG's counter may be in the log only, and the streams may begin after what its replica has said. */
     @ParameterizedTest
     @ValueSource(longs = {20561, 31557})
     void whoRestartsAgainKnowsWhatItHasSaid(long seed) {
-        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(seed).requireHolds();
+        recorded().protocol(Protocol.MINBFT).run(seed).requireHolds();
     }
 
     /** They once forgot messages that the next epoch needed, as if their stores were of an earlier release. */
     @Test
     void allRestartBetweenTwoEndsOfEpochs() {
-        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(40795).requireHolds();
+        recorded().protocol(Protocol.MINBFT).run(40795).requireHolds();
     }
 
     /** Among three replicas, a backup's own PREPARE is a certificate. Its disk fails between the proposal and that. */
     @Test
     void whoHasStoredHalfOfAStepStoresTheRestAfterARestart() {
-        Simulation.ofRegisters().run(23936).requireHolds();
+        recorded().run(23936).requireHolds();
     }
 
     /** It loses its disk after the window was lowered, and begins again with the first configuration. */
     @Test
     void aReplicaIsHeldToTheLimitsOfTheEpochThatItIsIn() {
-        Simulation.ofRegisters()
-                .protocol(Protocol.MINBFT)
-                .manyChanges()
-                .run(6051)
-                .requireHolds();
+        recorded().protocol(Protocol.MINBFT).manyChanges().run(6051).requireHolds();
     }
 
     /** With slow disks and a large state, the last change comes 17 seconds after the last request. */
     @Test
     void aReplicaThatJoinsLateHasItsTimeToCatchUp() {
-        Simulation.ofRegisters()
-                .protocol(Protocol.MINBFT)
-                .manyChanges()
-                .run(7773)
-                .requireHolds();
+        recorded().protocol(Protocol.MINBFT).manyChanges().run(7773).requireHolds();
     }
 
     /** It sleeps through a whole spell of MinBFT, and uses its counter only when it passes through that epoch. */
     @Test
     void anOperatorNamesNoCounterThatAReplicaHasYetToUse() {
-        Simulation.ofRegisters().manyChanges().run(3582).requireHolds();
+        recorded().manyChanges().run(3582).requireHolds();
     }
 
     @Test
     void anOperatorThatMissesEveryHandoverAsksAgain() {
-        Simulation.ofRegisters().manyChanges().run(3369).requireHolds();
+        recorded().manyChanges().run(3369).requireHolds();
     }
 
     @Test
     void nobodyWaitsForAClientThatSleptUntilAllReplicasWereReplaced() {
         SimulationResult result =
-                Simulation.ofRegisters().protocol(Protocol.MINBFT).manyChanges().run(10793);
+                recorded().protocol(Protocol.MINBFT).manyChanges().run(10793);
 
         result.requireHolds();
         assertThat(result.coverage().of("client needs the current configuration"))
@@ -107,7 +104,7 @@ final class SimulationTest {
     @Test
     void aSmallerClusterToleratesFewerWrongClocks() {
         SimulationResult result =
-                Simulation.ofRegisters().protocol(Protocol.MINBFT).manyChanges().run(10979);
+                recorded().protocol(Protocol.MINBFT).manyChanges().run(10979);
 
         result.requireHolds();
         assertThat(
@@ -120,24 +117,19 @@ final class SimulationTest {
     /** Only a liar has the state. The other two once answered each "I do not have it" with sixteen new requests. */
     @Test
     void replicasThatLackAStateDoNotFloodEachOther() {
-        Simulation.ofRegisters()
-                .protocol(Protocol.MINBFT)
-                .manyChanges()
-                .run(39680)
-                .requireHolds();
+        recorded().protocol(Protocol.MINBFT).manyChanges().run(39680).requireHolds();
     }
 
     /** A replica restarts with a newer cluster.yaml than its store has. It once used its counter a second time. */
     @Test
     void aTrustedCounterDoesNotGoBackWithANewerFile() {
-        Simulation.ofRegisters().protocol(Protocol.MINBFT).manyChanges().run(45).requireHolds();
+        recorded().protocol(Protocol.MINBFT).manyChanges().run(45).requireHolds();
     }
 
     /** Both other replicas are replaced while it is cut off. */
     @Test
     void whoKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {
-        SimulationResult result =
-                Simulation.ofRegisters().protocol(Protocol.MINBFT).run(93913);
+        SimulationResult result = recorded().protocol(Protocol.MINBFT).run(93913);
 
         result.requireHolds();
         assertThat(result.coverage().of("replica needs the current configuration"))

@@ -57,6 +57,11 @@ public final class Main implements Callable<Integer> {
     private boolean changes;
 
     @Option(
+            names = "--mild",
+            description = "Leave out unusual limits, lasting network faults, service faults and triggered faults.")
+    private boolean mild;
+
+    @Option(
             names = "--signatures",
             paramLabel = "SCHEME",
             defaultValue = SimulatedSignatures.NAME,
@@ -159,6 +164,9 @@ public final class Main implements Callable<Integer> {
                 .reduced(reduction);
         if (changes) {
             simulation.manyChanges();
+        }
+        if (mild) {
+            simulation.mild();
         }
         return replicas == null ? simulation : simulation.replicas(replicas);
     }

@@ -1,8 +1,11 @@
 package dev.quorate.simulator.fault;
 
 import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.node.ErraticPredictor;
+import dev.quorate.simulator.node.ErraticService;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * One fault of the network, or of a replica that does nothing wrong on purpose: from when, for how long, and whom it
@@ -16,9 +19,19 @@ import java.util.Locale;
  *     {@link Kind#FLAPPING_LINKS} after how many milliseconds they break or come back at most; for {@link Kind#WRONG_CLOCK}
  *     by how many hours it is ahead; for {@link Kind#PAUSE} how many microseconds a replica takes for each thing that has
  *     piled up; for {@link Kind#CRASH} how many milliseconds pass between one replica's start and the next one's; for {@link Kind#TORN_WRITE} and {@link Kind#FAILING_DISK} how many writes or syncs still
- *     go well; for {@link Kind#FULL_DISK} how many bytes there is still room for; else of no meaning
+ *     go well; for {@link Kind#FULL_DISK} how many bytes there is still room for; for {@link Kind#DIVERGENCE} and
+ *     {@link Kind#WRONG_PREDICTIONS} the index of the {@link ErraticService.Corruption} or {@link ErraticPredictor.Outlook};
+ *     else of no meaning
+ * @param trigger the event at which it begins; empty if it begins at {@code atNanos}
  */
-public record Fault(int index, Kind kind, long atNanos, long durationNanos, List<Peer> group, int strength) {
+public record Fault(
+        int index,
+        Kind kind,
+        long atNanos,
+        long durationNanos,
+        List<Peer> group,
+        int strength,
+        Optional<Trigger> trigger) {
     /** The duration of a fault that does not heal: of a replica that stays faulty. */
     public static final long FOR_EVER = Long.MAX_VALUE;
 
@@ -58,7 +71,15 @@ public record Fault(int index, Kind kind, long atNanos, long durationNanos, List
         /** The replicas crash, and find some of what they stored damaged when they start again. */
         CORRUPT_DISK("corrupt disk"),
         /** A write goes to a wrong place; when the fault ends, the replicas crash and start again. */
-        MISDIRECTED_WRITE("misdirected write");
+        MISDIRECTED_WRITE("misdirected write"),
+        /** The replicas crash, and lose what they have not synced; they start again afterwards. */
+        POWER_FAILURE("power failure"),
+        /** The replicas' services finish nothing, while their protocols go on. */
+        HUNG_SERVICE("hung service"),
+        /** The state of the replicas' services goes wrong, which counts among the {@code f}. */
+        DIVERGENCE("divergence"),
+        /** The replicas' services predict and judge wrongly. */
+        WRONG_PREDICTIONS("wrong predictions");
 
         private final String words;
 
@@ -92,13 +113,27 @@ public record Fault(int index, Kind kind, long atNanos, long durationNanos, List
                         FULL_DISK,
                         TORN_WRITE,
                         CORRUPT_DISK,
-                        MISDIRECTED_WRITE -> false;
+                        MISDIRECTED_WRITE,
+                        POWER_FAILURE,
+                        HUNG_SERVICE,
+                        DIVERGENCE,
+                        WRONG_PREDICTIONS -> false;
             };
         }
 
-        /** Whether only {@link LastingFaults} draws it. */
-        boolean isLasting() {
-            return this == NARROW_LINKS || this == FLAPPING_LINKS || this == ONE_WAY_LINK || this == WRONG_CLOCK;
+        /** Whether only {@link LastingFaults} or {@link Hardships} draws it. */
+        boolean isDrawnSeparately() {
+            return switch (this) {
+                case NARROW_LINKS,
+                        FLAPPING_LINKS,
+                        ONE_WAY_LINK,
+                        WRONG_CLOCK,
+                        POWER_FAILURE,
+                        HUNG_SERVICE,
+                        DIVERGENCE,
+                        WRONG_PREDICTIONS -> true;
+                default -> false;
+            };
         }
 
         /** Whether it may make replicas forget, which counts among the {@code f}. */
@@ -108,7 +143,11 @@ public record Fault(int index, Kind kind, long atNanos, long durationNanos, List
 
         /** Whether replicas crash in it, or stop, and start again with what their disks have kept. */
         public boolean restarts() {
-            return this == CRASH || this == TORN_WRITE || this == FAILING_DISK || this == FULL_DISK;
+            return this == CRASH
+                    || this == POWER_FAILURE
+                    || this == TORN_WRITE
+                    || this == FAILING_DISK
+                    || this == FULL_DISK;
         }
     }
 
@@ -116,15 +155,25 @@ public record Fault(int index, Kind kind, long atNanos, long durationNanos, List
         group = List.copyOf(group);
     }
 
+    /** A fault that begins at a time. */
+    public Fault(int index, Kind kind, long atNanos, long durationNanos, List<Peer> group, int strength) {
+        this(index, kind, atNanos, durationNanos, group, strength, Optional.empty());
+    }
+
+    /** The same fault for one member of its group. */
+    Fault hitting(Peer member) {
+        return new Fault(index, kind, atNanos, durationNanos, List.of(member), strength, trigger);
+    }
+
     @Override
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "fault %d: %s of %s from %.3f s %s%s",
+                "fault %d: %s of %s from %s %s%s",
                 index,
                 kind.words(),
                 group,
-                atNanos / 1e9,
+                trigger.map(Trigger::toString).orElseGet(() -> String.format(Locale.ROOT, "%.3f s", atNanos / 1e9)),
                 durationNanos == FOR_EVER ? "for ever" : String.format(Locale.ROOT, "for %.3f s", durationNanos / 1e9),
                 strength != 0 ? ", strength " + strength : "");
     }

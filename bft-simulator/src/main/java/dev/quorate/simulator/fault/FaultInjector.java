@@ -3,6 +3,8 @@ package dev.quorate.simulator.fault;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.node.ErraticPredictor;
+import dev.quorate.simulator.node.ErraticService;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import java.time.Duration;
@@ -34,6 +36,8 @@ public final class FaultInjector {
     /** The flapping links that are broken just now. */
     private final Set<Fault> broken = new HashSet<>();
 
+    private final Triggers triggers;
+
     private boolean healed;
 
     /**
@@ -51,41 +55,61 @@ public final class FaultInjector {
         this.everybody = List.copyOf(everybody);
         this.replicaOf = replicaOf;
         this.clocks = clocks;
+        this.triggers = new Triggers(world, this::strike);
     }
 
-    /** Schedules a fault. */
+    /** Schedules a fault, or arms its trigger. */
     public void schedule(Fault fault) {
+        if (fault.trigger().isPresent()) {
+            triggers.arm(fault, fault.trigger().get());
+            return;
+        }
         world.scheduler().at(fault.atNanos(), () -> {
             if (!healed) {
-                active.add(fault);
-                world.note("fault: " + fault.kind().words(), fault, "begins");
-                begin(fault);
-                if (fault.durationNanos() != Fault.FOR_EVER) {
-                    world.scheduler().after(fault.durationNanos(), () -> {
-                        if (active.remove(fault)) {
-                            world.note("fault ends", fault, "ends");
-                            end(fault);
-                        }
-                    });
-                }
+                strike(fault);
             }
         });
     }
 
-    /** Ends every fault that is not for ever; none begins any more. */
-    public void heal() {
-        healed = true;
-        active.removeIf(fault -> fault.durationNanos() == Fault.FOR_EVER);
-        for (Fault fault : List.copyOf(active)) {
+    private void strike(Fault fault) {
+        active.add(fault);
+        world.note("fault: " + fault.kind().words(), fault, "begins");
+        begin(fault);
+        if (fault.durationNanos() != Fault.FOR_EVER) {
+            world.scheduler().after(fault.durationNanos(), () -> {
+                if (active.remove(fault)) {
+                    world.note("fault ends", fault, "ends");
+                    end(fault);
+                }
+            });
+        }
+    }
+
+    /** Ends the triggered faults, too; no fault begins any more. */
+    public void disarm() {
+        triggers.disarm();
+        endAll();
+    }
+
+    private void endAll() {
+        List<Fault> ending = active.stream()
+                .filter(fault -> fault.durationNanos() != Fault.FOR_EVER)
+                .toList();
+        active.removeAll(ending);
+        for (Fault fault : ending) {
             world.note("fault ends", fault, "heals");
             end(fault);
         }
-        active.clear();
+    }
+
+    /** Ends every fault that is not for ever. Only triggered ones still begin. */
+    public void heal() {
+        healed = true;
+        endAll();
         for (Peer member : waiting) {
             replicaOf.apply(member).ifPresent(replica -> restart(replica, true));
         }
         waiting.clear();
-        world.network().heal();
     }
 
     private void begin(Fault fault) {
@@ -127,6 +151,16 @@ public final class FaultInjector {
                 noticeLater(fault);
             }
             case MISDIRECTED_WRITE -> replicas(fault, SimReplica::misdirectNextWrite);
+            case POWER_FAILURE -> {
+                replicas(fault, SimReplica::losePower);
+                noticeLater(fault);
+            }
+            case HUNG_SERVICE -> replicas(fault, SimReplica::hangService);
+            case DIVERGENCE ->
+                replicas(
+                        fault,
+                        replica -> replica.health().corrupt(ErraticService.Corruption.values()[fault.strength()]));
+            case WRONG_PREDICTIONS -> setOutlook(fault, ErraticPredictor.Outlook.values()[fault.strength()]);
         }
     }
 
@@ -175,7 +209,10 @@ public final class FaultInjector {
             case PAUSE -> replicas(fault, replica -> replica.resume(fault.strength() * 1_000L));
             case WRONG_CLOCK -> setClocks(fault, Duration.ZERO);
             case CRASH -> restartInTurn(fault);
-            case CORRUPT_DISK -> replicas(fault, replica -> restart(replica, true));
+            case CORRUPT_DISK, POWER_FAILURE -> replicas(fault, replica -> restart(replica, true));
+            case HUNG_SERVICE -> replicas(fault, SimReplica::resumeService);
+            case DIVERGENCE -> {} // The replica has to repair itself.
+            case WRONG_PREDICTIONS -> setOutlook(fault, ErraticPredictor.Outlook.RIGHT);
             case CRASH_WITHOUT_DISK -> replicas(fault, replica -> restart(replica, false));
             case SLOW_DISK -> replicas(fault, replica -> replica.disk().faults().setSlowness(1));
             case FAILING_DISK ->
@@ -228,6 +265,10 @@ public final class FaultInjector {
         world.network().mend(one, other);
         world.network().mend(other, one);
         world.network().reconnect(one, other);
+    }
+
+    private void setOutlook(Fault fault, ErraticPredictor.Outlook outlook) {
+        replicas(fault, replica -> replica.health().setOutlook(outlook));
     }
 
     private void setClocks(Fault fault, Duration ahead) {

@@ -19,7 +19,14 @@ public record FaultyReplica(ReplicaId id, Nature nature, List<ByzantineKind> kin
         /** It may crash, and does not remember what it said when it comes back. */
         AMNESIC,
         /** The same; and in MinBFT the counter of its USIG is lost whenever it stops, so that it has to rejoin. */
-        VOLATILE;
+        VOLATILE,
+        /** It follows the protocol and remembers, but its service may diverge, or its links may stay broken. */
+        UNRELIABLE;
+
+        /** Whether it breaks the protocol. */
+        public boolean lies() {
+            return this == BYZANTINE || this == TWINS;
+        }
 
         /** Whether it does nothing wrong on purpose, and forgets. */
         public boolean forgets() {

@@ -3,6 +3,7 @@ package dev.quorate.simulator.fault;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.ClientPlan;
 import dev.quorate.simulator.node.NodeTiming;
@@ -16,6 +17,7 @@ import java.util.Locale;
  * @param replicas how many
  * @param limits of the cluster's configuration; small, so that a short run meets them
  * @param conditions of the network until the faults heal
+ * @param healed of the network afterwards
  * @param clients the correct clients, which have the first ids
  * @param activeClients how many of them do anything: fewer than there are in a run that was made smaller
  * @param byzantineClients how many more clients there are, all faulty
@@ -39,6 +41,7 @@ public record RunPlan(
         Limits limits,
         NodeTiming timing,
         LinkConditions conditions,
+        LinkConditions healed,
         List<ClientPlan> clients,
         int activeClients,
         int byzantineClients,
@@ -49,6 +52,7 @@ public record RunPlan(
         long maxStartNanos,
         long faultPhaseNanos,
         int stateParts,
+        ServicePlan service,
         boolean fastReads,
         List<PlannedChange> changes,
         boolean hastyOperator) {
@@ -58,6 +62,47 @@ public record RunPlan(
         faults = List.copyOf(faults);
         clockRates = List.copyOf(clockRates);
         changes = List.copyOf(changes);
+    }
+
+    /** The same run in a harsher world. */
+    RunPlan with(
+            Limits limits, LinkConditions healed, ServicePlan service, List<FaultyReplica> faulty, List<Fault> faults) {
+        return new RunPlan(
+                protocol,
+                signatureScheme,
+                replicas,
+                limits,
+                timing,
+                conditions,
+                healed,
+                clients,
+                activeClients,
+                byzantineClients,
+                activeByzantineClients,
+                faulty,
+                faults,
+                clockRates,
+                maxStartNanos,
+                faultPhaseNanos,
+                stateParts,
+                service,
+                fastReads,
+                changes,
+                hastyOperator);
+    }
+
+    /** Whether the clock of this machine is wrong at any time. */
+    public boolean hasWrongClock(Peer machine) {
+        return faults.stream()
+                .anyMatch(fault ->
+                        fault.kind() == Fault.Kind.WRONG_CLOCK && fault.group().contains(machine));
+    }
+
+    /** Whether a fault of this machine, or of one of its links, never heals. */
+    public boolean staysImpaired(Peer machine) {
+        return faults.stream()
+                .anyMatch(fault ->
+                        fault.durationNanos() == Fault.FOR_EVER && fault.group().contains(machine));
     }
 
     /** How many replicas there are that are no members at first. */
@@ -94,6 +139,12 @@ public record RunPlan(
         }
         words.add(fastReads ? "with fast reads" : "without fast reads");
         words.add(conditions.toString());
+        if (!healed.equals(LinkConditions.timely())) {
+            words.add("after the faults: " + healed);
+        }
+        if (!service.equals(ServicePlan.PLAIN)) {
+            words.add(service.toString());
+        }
         words.add(timing.toString());
         clients.subList(0, activeClients).forEach(client -> words.add(client.toString()));
         faulty.forEach(replica -> words.add(replica.toString()));

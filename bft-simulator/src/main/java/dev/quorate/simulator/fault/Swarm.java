@@ -102,6 +102,7 @@ public final class Swarm {
                 limits(),
                 timing(),
                 conditions(),
+                LinkConditions.timely(),
                 clientPlans(),
                 clients,
                 byzantineClients,
@@ -112,6 +113,7 @@ public final class Swarm {
                 random.chance(0.5) ? 0 : random.skewed(MILLI, 2 * SECOND),
                 faultPhase,
                 lasting.stateParts(),
+                ServicePlan.PLAIN,
                 seed.stream("swarm: fast reads").chance(0.4),
                 changes(),
                 manyChanges);
@@ -325,7 +327,7 @@ public final class Swarm {
                 .toList();
         List<Fault.Kind> kinds = new ArrayList<>();
         for (Fault.Kind kind : Fault.Kind.values()) {
-            if (kind.isLasting()) {
+            if (kind.isDrawnSeparately()) {
                 continue;
             }
             boolean chosen = swarm.chance(kind.loses() ? 0.4 : 0.25);

@@ -93,12 +93,4 @@ final class Link {
         lastArrival = Math.max(lastArrival, at);
         return at;
     }
-
-    void heal() {
-        drops = 0;
-        holds = 0;
-        slowness = 1;
-        extraLoss = 0;
-        width = 0;
-    }
 }

@@ -1,7 +1,5 @@
 package dev.quorate.simulator.network;
 
-import dev.quorate.core.ClientId;
-import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.journal.SimEvent;
@@ -161,14 +159,6 @@ public final class SimNetwork {
         node(other).disconnected(one);
     }
 
-    /** Ends every fault of every link. */
-    public void heal() {
-        for (int i = 0; i < links.size(); i++) {
-            links.get(i).heal();
-            deliverHeld(links.get(i), peer(i % nodes.size()));
-        }
-    }
-
     private Node node(Peer peer) {
         return nodes.get(index(peer));
     }
@@ -182,11 +172,5 @@ public final class SimNetwork {
             return replica.id().value();
         }
         return replicas + ((Peer.OfClient) peer).id().value();
-    }
-
-    private Peer peer(int index) {
-        return index < replicas
-                ? new Peer.OfReplica(new ReplicaId(index))
-                : new Peer.OfClient(new ClientId(index - replicas));
     }
 }

@@ -258,12 +258,12 @@ final class EpochRun {
 
         @Override
         public void show(Observation observation) {
-            world.show(observation);
+            replica.show(observation);
         }
 
         @Override
         public void violated(Violation violation) {
-            world.violated(violation);
+            replica.health().violated(violation);
         }
 
         @Override

@@ -27,14 +27,14 @@ record SimPlatform(World world, SimReplica replica) implements Platform, Replica
         return new ReplicaSetup(
                 given,
                 firstKey(),
-                world.newService(),
+                replica.health().newService(),
                 ReplicaObserver.NONE,
                 Optional.empty(),
                 Optional.of(Path.of("usig-" + replica.id().value())),
                 Optional.of(store),
                 bootstrap,
                 this,
-                false);
+                replica.health().takeAcceptance());
     }
 
     private Identity firstKey() {

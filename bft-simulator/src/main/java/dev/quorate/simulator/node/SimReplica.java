@@ -2,6 +2,7 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Event;
@@ -39,7 +40,7 @@ import java.util.function.Function;
 public final class SimReplica implements SimNetwork.Node {
     /** What a right clock shows when a run begins, in milliseconds since 1970. */
     public static final long WALL_CLOCK_AT_START = 1_800_000_000_000L;
-    /** So that correct replicas accept each other's times, the delays of the network included. */
+    /** So that correct replicas accept each other's times, the delays of the network included. Less for a small skew. */
     private static final int MAX_WALL_CLOCK_OFFSET_MILLIS = 3_000;
     /** Small, so that a run needs several. */
     private static final int SEGMENT_BYTES = 64 << 10;
@@ -62,6 +63,7 @@ public final class SimReplica implements SimNetwork.Node {
     private final StoreProvider store;
     private final Randomness random;
     private final Randomness damage;
+    private final ServiceHealth health;
     private long wallClockOffsetMillis;
     private final Deque<Runnable> backlog = new ArrayDeque<>();
 
@@ -97,13 +99,15 @@ public final class SimReplica implements SimNetwork.Node {
         this.watched = watched;
         long number = id.value() + (long) copy * world.members().replicas().size();
         this.random = world.seed().stream("replica", number);
-        this.wallClockOffsetMillis = world.seed().stream("wall clock", number)
-                .between(-MAX_WALL_CLOCK_OFFSET_MILLIS, MAX_WALL_CLOCK_OFFSET_MILLIS);
+        int skew = world.members().config().limits().get(Limit.MAX_CLOCK_SKEW);
+        int maxOffset = Math.min(MAX_WALL_CLOCK_OFFSET_MILLIS, skew * 3 / 10);
+        this.wallClockOffsetMillis = world.seed().stream("wall clock", number).between(-maxOffset, maxOffset);
         this.damage = world.seed().stream("disk: damage", number);
         this.disk = new SimulatedDisk(world.seed().stream("disk", number).nextLong());
         disk.faults().setMaxSyncNanos(world.timing().maxSyncNanos());
         this.store = world.cores().store(FileStore.on(disk, new FileStoreSettings(Durability.SYNC, SEGMENT_BYTES)));
         this.given = world.members().config();
+        this.health = new ServiceHealth(world, this);
     }
 
     public ReplicaId id() {
@@ -117,6 +121,11 @@ public final class SimReplica implements SimNetwork.Node {
     /** What it stores things on. */
     public SimulatedDisk disk() {
         return disk;
+    }
+
+    /** What faults have done to its service. */
+    public ServiceHealth health() {
+        return health;
     }
 
     /** Whether the checkers see what it does. */
@@ -238,7 +247,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Shows the checkers something, if this replica is a correct one. */
     void show(Observation observation) {
         if (watched) {
-            world.show(observation);
+            health.show(observation);
         }
     }
 
@@ -273,6 +282,12 @@ public final class SimReplica implements SimNetwork.Node {
             world.note("replica crashes", id, "crashes: " + ending);
             end(ending);
         }
+    }
+
+    /** Stops it at once, and its disk loses what was not synced. */
+    public void losePower() {
+        nextEnding = Optional.of(damage.pick(List.of(Ending.POWER_LOST, Ending.TORN)));
+        crash();
     }
 
     /** Lets it end in the middle of something that it does to its disk, after {@code count} others. */
@@ -462,6 +477,9 @@ public final class SimReplica implements SimNetwork.Node {
 
     void noticed(Notice notice) {
         world.coverage().countNotice(notice);
+        if (watched) {
+            world.noticed(id, notice);
+        }
         if (notice instanceof Notice.ReadyToStop) {
             process.closeAfter(0);
         }

@@ -1,7 +1,9 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.simulator.Coverage;
 import dev.quorate.simulator.check.Checker;
 import dev.quorate.simulator.check.Observation;
@@ -17,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -36,6 +39,8 @@ public final class World {
     private final ValidatedFrames validatedFrames = new ValidatedFrames();
     private final List<Checker> checkers = new ArrayList<>();
     private final List<Consumer<Observation>> observers = new ArrayList<>();
+    private final List<BiConsumer<ReplicaId, Notice>> noticeListeners = new ArrayList<>();
+
     private Violation violation;
 
     public World(
@@ -122,6 +127,17 @@ public final class World {
     /** From now on {@code observer} gets every observation. */
     public void observe(Consumer<Observation> observer) {
         observers.add(observer);
+    }
+
+    /** From now on {@code listener} gets every notice of a correct replica, with the replica's machine. */
+    public void onNotice(BiConsumer<ReplicaId, Notice> listener) {
+        noticeListeners.add(listener);
+    }
+
+    void noticed(ReplicaId machine, Notice notice) {
+        for (BiConsumer<ReplicaId, Notice> listener : noticeListeners) {
+            listener.accept(machine, notice);
+        }
     }
 
     /** Shows the checkers something that a correct replica or client did. */

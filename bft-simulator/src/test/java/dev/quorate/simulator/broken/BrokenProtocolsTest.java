@@ -90,7 +90,7 @@ final class BrokenProtocolsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("variants")
     void isCaught(String name, int first, UnaryOperator<Simulation> change) {
-        Simulation broken = change.apply(Simulation.ofRegisters());
+        Simulation broken = change.apply(Simulation.ofRegisters().mild());
         Optional<SimulationResult> caught = Optional.empty();
         for (int tried = 0; tried < MAX_SEEDS && caught.isEmpty(); tried++) {
             caught = Optional.of(broken.run((first + tried) % MAX_SEEDS)).filter(result -> !result.holds());

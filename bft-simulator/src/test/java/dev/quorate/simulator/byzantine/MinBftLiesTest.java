@@ -279,6 +279,7 @@ final class MinBftLiesTest {
         while (seeds.hasNext() && told.size() < LieDetector.Lie.values().length) {
             LieDetector everybody = new LieDetector();
             Simulation.ofRegisters()
+                    .mild()
                     .protocol(Protocol.MINBFT)
                     .cores(everybody)
                     .run(seeds.next())

@@ -123,18 +123,6 @@ final class SimNetworkTest {
     }
 
     @Test
-    void healingEndsEveryFault() {
-        network.cut(A, B);
-        network.lossy(A, B, 1);
-        network.hold(A, B);
-        network.heal();
-        send(5);
-        runToTheEnd();
-
-        assertThat(received).hasSize(5);
-    }
-
-    @Test
     void anInterceptorMayKeepPackets() {
         List<Packet> kept = new ArrayList<>();
         network.intercept((packet, to) -> packet.frame().at(0) == 1 && kept.add(packet));

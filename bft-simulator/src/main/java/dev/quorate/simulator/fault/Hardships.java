@@ -1,0 +1,196 @@
+package dev.quorate.simulator.fault;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.network.LinkConditions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes a plan of the {@link Swarm} harsher: unusual limits, a network that stays slow, links that stay broken, services
+ * that diverge, hang or predict, and {@linkplain TriggeredFaults faults at protocol events}. Each has its own stream, and
+ * is in some runs only.
+ */
+public final class Hardships {
+    private static final long MILLI = 1_000_000;
+
+    private final Seed seed;
+    private final RunPlan mild;
+    private final boolean builtInService;
+    private final List<Peer> replicas = new ArrayList<>();
+    private final List<FaultyReplica> faulty;
+    private final List<Fault> faults;
+
+    private Hardships(Seed seed, RunPlan mild, boolean builtInService) {
+        this.seed = seed;
+        this.mild = mild;
+        this.builtInService = builtInService;
+        this.faulty = new ArrayList<>(mild.faulty());
+        this.faults = new ArrayList<>(mild.faults());
+        for (int i = 0; i < mild.replicas(); i++) {
+            replicas.add(new Peer.OfReplica(new ReplicaId(i)));
+        }
+    }
+
+    /**
+     * The plan with the hardships of this seed.
+     *
+     * @param builtInService whether the run has the simulator's own service. Any other one keeps its behavior, and the
+     *     default limits for its results and predictions
+     */
+    public static RunPlan add(Seed seed, RunPlan mild, boolean builtInService) {
+        return new Hardships(seed, mild, builtInService).draw();
+    }
+
+    private RunPlan draw() {
+        ServicePlan service = builtInService ? service() : ServicePlan.PLAIN;
+        hungServices();
+        brokenLinks();
+        faults.addAll(TriggeredFaults.draw(seed, mild, faults));
+        LinkConditions healed = healed();
+        return mild.with(limits(service, healed), healed, service, faulty, faults);
+    }
+
+    private Limits limits(ServicePlan service, LinkConditions healed) {
+        Limits limits = mild.limits();
+        limits = vary(limits, Limit.VIEW_TIMEOUT, 0.4, List.of(50, 100, 100, 300, 300, 2_000));
+        limits = vary(limits, Limit.MAX_BATCH_BYTES, 0.2, List.of(1, 400, 2_000));
+        limits = vary(limits, Limit.WHOLE_REPLY_BYTES, 0.3, List.of(0, 1, 1 << 20));
+        limits = vary(limits, Limit.MAX_CLOCK_SKEW, 0.2, List.of(2_000, 60_000, 3_600_000));
+        if (service.predicts()) {
+            limits = vary(limits, Limit.MAX_PREDICTION_BYTES, 0.5, List.of(0, Long.BYTES, 64));
+        }
+        if (service.maxPaddingBytes() > 0) {
+            limits = vary(limits, Limit.MAX_RESULT_BYTES, 0.7, List.of(service.maxPaddingBytes() * 3 / 4));
+            int least = limits.get(Limit.MAX_RESULT_BYTES) + Limits.RESULT_OVERHEAD;
+            limits =
+                    vary(limits, Limit.KEPT_RESULT_BYTES, 0.7, List.of(Math.max(least, Limit.KEPT_RESULT_BYTES.min())));
+        }
+        // Clients must wait for longer than a request takes, or none could ever complete.
+        boolean isSlow = !healed.equals(LinkConditions.timely())
+                || limits.get(Limit.VIEW_TIMEOUT) > Limit.VIEW_TIMEOUT.defaultValue();
+        int timeout = Math.max(limits.get(Limit.CLIENT_TIMEOUT), isSlow ? Limit.CLIENT_TIMEOUT.defaultValue() : 0);
+        return limits.with(Limit.CLIENT_TIMEOUT, timeout);
+    }
+
+    private Limits vary(Limits limits, Limit limit, double share, List<Integer> values) {
+        Randomness random = seed.stream("swarm: limit " + limit);
+        return random.chance(share) ? limits.with(limit, random.pick(values)) : limits;
+    }
+
+    /** In some runs as slow as a network between continents, and so slower than short timeouts. */
+    private LinkConditions healed() {
+        Randomness random = seed.stream("swarm: healed network");
+        if (random.chance(0.8)) {
+            return LinkConditions.timely();
+        }
+        long delay = random.skewed(2 * MILLI, 120 * MILLI);
+        return new LinkConditions(delay, random.between(0, delay), 0, 1, 0, 0, random.chance(0.3) ? 0.3 : 0);
+    }
+
+    private ServicePlan service() {
+        Randomness random = seed.stream("swarm: service");
+        boolean predicts = random.chance(0.2);
+        int padding = random.chance(0.1) ? random.pick(List.of(2_000, 12_000, 40_000)) : 0;
+        boolean diverges = divergences();
+        if (predicts) {
+            wrongPredictions();
+        }
+        return new ServicePlan(predicts || diverges, predicts, padding);
+    }
+
+    /** Returns whether there are any. */
+    private boolean divergences() {
+        Randomness random = seed.stream("swarm: divergences");
+        Optional<Peer> victim = random.chance(0.3) ? victim(random) : Optional.empty();
+        victim.ifPresent(one -> {
+            for (int times = random.between(1, 3); times > 0; times--) {
+                add(Fault.Kind.DIVERGENCE, List.of(one), duration(random), random.between(1, 2), random);
+            }
+        });
+        return victim.isPresent();
+    }
+
+    private void wrongPredictions() {
+        Randomness random = seed.stream("swarm: wrong predictions");
+        for (int times = random.between(0, 3); times > 0; times--) {
+            add(Fault.Kind.WRONG_PREDICTIONS, some(random), duration(random), random.between(1, 3), random);
+        }
+    }
+
+    private void hungServices() {
+        Randomness random = seed.stream("swarm: hung services");
+        for (int times = random.chance(0.1) ? random.between(1, 2) : 0; times > 0; times--) {
+            add(Fault.Kind.HUNG_SERVICE, some(random), duration(random), 0, random);
+        }
+    }
+
+    /** Links of one replica that never heal: each fails in one direction, in both, or again and again. */
+    private void brokenLinks() {
+        Randomness random = seed.stream("swarm: links that stay broken");
+        Optional<Peer> victim = random.chance(0.2) ? victim(random) : Optional.empty();
+        if (victim.isEmpty()) {
+            return;
+        }
+        List<Peer> others = new ArrayList<>(replicas);
+        others.remove(victim.get());
+        others.add(new Peer.OfClient(new ClientId(0)));
+        for (Peer other : random.shuffled(others).subList(0, random.between(1, others.size()))) {
+            List<Peer> outwards = List.of(victim.get(), other);
+            if (random.chance(0.15)) {
+                add(Fault.Kind.FLAPPING_LINKS, outwards, Fault.FOR_EVER, random.pick(List.of(100, 2_000)), random);
+                continue;
+            }
+            List<List<Peer>> directions = random.shuffled(List.of(outwards, List.of(other, victim.get())));
+            for (List<Peer> link : directions.subList(0, random.between(1, 2))) {
+                add(Fault.Kind.ONE_WAY_LINK, link, Fault.FOR_EVER, 0, random);
+            }
+        }
+    }
+
+    /**
+     * A replica that follows the protocol and counts among the f, so that the others remain a working quorum. Empty if
+     * liars and wrong clocks have used up all f.
+     */
+    private Optional<Peer> victim(Randomness random) {
+        List<Peer> counted = new ArrayList<>();
+        List<Peer> honest = new ArrayList<>();
+        for (FaultyReplica replica : faulty) {
+            counted.add(new Peer.OfReplica(replica.id()));
+            if (!replica.nature().lies()) {
+                honest.add(new Peer.OfReplica(replica.id()));
+            }
+        }
+        List<Peer> others = new ArrayList<>(replicas);
+        others.removeAll(counted);
+        long wrongClocks = others.stream().filter(mild::hasWrongClock).count();
+        if (counted.size() + wrongClocks >= mild.protocol().maxFaulty(mild.replicas())) {
+            return honest.isEmpty() ? Optional.empty() : Optional.of(random.pick(honest));
+        }
+        Peer.OfReplica chosen = (Peer.OfReplica) (random.chance(0.3) ? others.get(0) : random.pick(others));
+        faulty.add(new FaultyReplica(chosen.id(), FaultyReplica.Nature.UNRELIABLE, List.of()));
+        return Optional.of(chosen);
+    }
+
+    /** One replica or more, and often the first primary. */
+    private List<Peer> some(Randomness random) {
+        return random.chance(0.3)
+                ? replicas.subList(0, 1)
+                : random.shuffled(replicas).subList(0, random.chance(0.5) ? 1 : random.between(1, replicas.size()));
+    }
+
+    private long duration(Randomness random) {
+        return random.skewed(50 * MILLI, 2 * mild.faultPhaseNanos());
+    }
+
+    private void add(Fault.Kind kind, List<Peer> group, long duration, int strength, Randomness random) {
+        long at = random.between(0, random.chance(0.5) ? mild.faultPhaseNanos() / 4 : mild.faultPhaseNanos());
+        faults.add(new Fault(faults.size(), kind, at, duration, group, strength));
+    }
+}

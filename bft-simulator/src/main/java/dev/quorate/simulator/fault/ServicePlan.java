@@ -1,0 +1,13 @@
+package dev.quorate.simulator.fault;
+
+/**
+ * What is unusual about the service of a run.
+ *
+ * @param erratic whether faults can make it diverge or predict wrongly
+ * @param predicts whether it is a {@link dev.quorate.core.PredictingService}; only an erratic one is
+ * @param maxPaddingBytes up to how many bytes it appends to some results; 0 for none
+ */
+public record ServicePlan(boolean erratic, boolean predicts, int maxPaddingBytes) {
+    /** The service as it is. */
+    public static final ServicePlan PLAIN = new ServicePlan(false, false, 0);
+}

@@ -1,0 +1,68 @@
+package dev.quorate.simulator.node;
+
+import dev.quorate.core.Operation;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import java.io.IOException;
+import java.util.Arrays;
+
+/** Wraps a service so that faults can corrupt its state. Only a restore of a right state repairs it. */
+public class ErraticService implements ReplicatedService {
+    private final ReplicatedService service;
+    private Corruption corruption = Corruption.NONE;
+
+    /** What is wrong with the state. */
+    public enum Corruption {
+        NONE,
+        /** Only snapshots show it. */
+        SILENT,
+        /** Results are wrong, too. */
+        VISIBLE
+    }
+
+    public ErraticService(ReplicatedService service) {
+        this.service = service;
+    }
+
+    void corrupt(Corruption how) {
+        corruption = how;
+    }
+
+    boolean isCorrupt() {
+        return corruption != Corruption.NONE;
+    }
+
+    @Override
+    public byte[] execute(Operation operation) throws Exception {
+        return asSeen(service.execute(operation));
+    }
+
+    @Override
+    public ReadResult read(Operation operation) throws Exception {
+        ReadResult right = service.read(operation);
+        return corruption == Corruption.VISIBLE ? ReadResult.of(asSeen(right.value())) : right;
+    }
+
+    private byte[] asSeen(byte[] result) {
+        return corruption == Corruption.VISIBLE ? Arrays.copyOf(result, result.length + 1) : result;
+    }
+
+    @Override
+    public void snapshot(SnapshotWriter out) throws IOException {
+        service.snapshot(out);
+        out.writeUTF(corruption.name());
+    }
+
+    @Override
+    public void restore(SnapshotReader in) throws IOException {
+        service.restore(in);
+        corruption = Corruption.valueOf(in.readUTF());
+    }
+
+    @Override
+    public String toString() {
+        return service.toString();
+    }
+}
