@@ -1,7 +1,10 @@
 package dev.quorate.simulator;
 
+import dev.quorate.core.Protocol;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.simulator.situation.Situation;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -17,6 +20,9 @@ public final class Coverage {
 
     private final Map<Class<?>, long[]> notices = new HashMap<>();
 
+    /** For each protocol, how often each situation was reached. */
+    private final Map<Protocol, Map<Situation, Long>> situations = new EnumMap<>(Protocol.class);
+
     /** Counts one occurrence of {@code what}. */
     public void count(String what) {
         counter(what)[0]++;
@@ -27,6 +33,16 @@ public final class Coverage {
         notices.computeIfAbsent(notice.getClass(), kind -> counter("notice: " + kind.getSimpleName()))[0]++;
     }
 
+    /** Counts a situation in a protocol, and also under its description. */
+    public void count(Situation situation, Protocol protocol) {
+        count(situation.description());
+        situationsIn(protocol).merge(situation, 1L, Long::sum);
+    }
+
+    private Map<Situation, Long> situationsIn(Protocol protocol) {
+        return situations.computeIfAbsent(protocol, one -> new EnumMap<>(Situation.class));
+    }
+
     private long[] counter(String what) {
         return counts.computeIfAbsent(what, name -> new long[1]);
     }
@@ -34,11 +50,18 @@ public final class Coverage {
     /** Adds another run's counts. */
     public void add(Coverage other) {
         other.counts.forEach((what, count) -> counter(what)[0] += count[0]);
+        other.situations.forEach((protocol, reached) ->
+                reached.forEach((situation, count) -> situationsIn(protocol).merge(situation, count, Long::sum)));
     }
 
     /** How often {@code what} happened. */
     public long of(String what) {
         return counts.getOrDefault(what, new long[1])[0];
+    }
+
+    /** How often a situation was reached in a protocol. */
+    public long of(Situation situation, Protocol protocol) {
+        return situations.getOrDefault(protocol, Map.of()).getOrDefault(situation, 0L);
     }
 
     /** All counts, by name. */

@@ -4,24 +4,20 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.Coverage;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
-import java.util.ArrayList;
-import java.util.List;
+import dev.quorate.simulator.fault.RunPlan;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Runs many seeds, several at a time, and adds up what they show. */
+/** Runs seeds of one simulation, and adds up what they show. Read the sums when all runs have ended. */
 final class Campaign {
     /** Failures are kept whole, with their last events; after so many a campaign has said enough, and ends. */
     private static final int MAX_FAILURES = 20;
 
     private final Supplier<Simulation> simulations;
-    private final Progress progress;
+    private final Consumer<SimulationResult> progress;
+    private final long start = System.nanoTime();
     private final Coverage coverage = new Coverage();
     private final SortedMap<Long, SimulationResult> failures = new TreeMap<>();
     private final SortedMap<Long, Digest> digests = new TreeMap<>();
@@ -30,55 +26,28 @@ final class Campaign {
     private long undecided;
     private long realNanos;
 
-    /** Is told how far a campaign is, and of each failure at once: a long campaign may not see its end. */
-    interface Progress {
-        void report(long runs, int failures, double virtualSeconds, double realSeconds);
-
-        void failed(SimulationResult result);
-    }
-
-    Campaign(Supplier<Simulation> simulations, Progress progress) {
+    /** @param progress is told of each run at once, on its thread: a long campaign may not see its end */
+    Campaign(Supplier<Simulation> simulations, Consumer<SimulationResult> progress) {
         this.simulations = simulations;
         this.progress = progress;
     }
 
-    /** Runs the seeds from {@code first} to {@code last}, {@code jobs} at a time. */
-    void run(long first, long last, int jobs) throws InterruptedException {
-        long start = System.nanoTime();
-        AtomicLong next = new AtomicLong(first);
-        ExecutorService threads = Executors.newFixedThreadPool(jobs);
+    /** Runs one seed, on any thread. Returns whether to go on. */
+    boolean run(long seed) {
+        SimulationResult result;
         try {
-            List<Future<?>> workers = new ArrayList<>();
-            for (int i = 0; i < jobs; i++) {
-                workers.add(threads.submit(() -> work(next, last, start)));
-            }
-            for (Future<?> worker : workers) {
-                worker.get();
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause().getMessage(), e.getCause());
-        } finally {
-            threads.shutdownNow();
-            realNanos = System.nanoTime() - start;
+            result = simulations.get().run(seed);
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            RunPlan plan = simulations.get().plan(seed);
+            String run = plan.protocol().configName() + (plan.hastyOperator() ? " --changes" : "");
+            throw new IllegalStateException("the simulator itself failed at seed " + seed + " of " + run + ": " + e, e);
         }
+        boolean goesOn = add(seed, result);
+        progress.accept(result);
+        return goesOn;
     }
 
-    private void work(AtomicLong next, long last, long start) {
-        for (long seed = next.getAndIncrement(); seed <= last; seed = next.getAndIncrement()) {
-            SimulationResult result;
-            try {
-                result = simulations.get().run(seed);
-            } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-                throw new IllegalStateException("the simulator itself failed at seed " + seed + ": " + e, e);
-            }
-            if (!add(seed, result, start)) {
-                return;
-            }
-        }
-    }
-
-    /** Whether to go on. */
-    private synchronized boolean add(long seed, SimulationResult result, long start) {
+    private synchronized boolean add(long seed, SimulationResult result) {
         coverage.add(result.coverage());
         virtualSeconds += result.virtualSeconds();
         events += result.events();
@@ -86,9 +55,8 @@ final class Campaign {
         digests.put(seed, result.digest());
         if (!result.holds()) {
             failures.put(seed, result);
-            progress.failed(result);
         }
-        progress.report(digests.size(), failures.size(), virtualSeconds, (System.nanoTime() - start) / 1e9);
+        realNanos = System.nanoTime() - start;
         return failures.size() < MAX_FAILURES;
     }
 

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Spec;
         name = "simulate",
         mixinStandardHelpOptions = true,
         sortOptions = false,
+        subcommands = {CampaignCommand.class},
         description = "Runs clusters on virtual time under faults drawn from a seed, and checks every invariant.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -138,8 +140,7 @@ public final class Main implements Callable<Integer> {
     private int run(SeedRange range) throws IOException, InterruptedException {
         Reduction reduction = reductions.reduction();
         Campaign campaign = new Campaign(() -> simulation(reduction), new Progress());
-        int threads = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
-        campaign.run(range.first(), range.last(), (int) Math.min(threads, range.last() - range.first() + 1));
+        Jobs.run(range.first(), range.last(), jobs, campaign::run);
         endProgress();
         Optional<SimulationResult> first = campaign.failures().values().stream().findFirst();
         if (shrink && first.isPresent()) {
@@ -200,10 +201,22 @@ public final class Main implements Callable<Integer> {
                 campaign.digest().toHex());
     }
 
-    private static final class Progress implements Campaign.Progress {
+    private static final class Progress implements Consumer<SimulationResult> {
+        private final long start = System.nanoTime();
+        private long runs;
+        private int failures;
+        private double virtualSeconds;
+
         @Override
-        public void report(long runs, int failures, double virtualSeconds, double realSeconds) {
-            if (runs % 20 == 0) {
+        public synchronized void accept(SimulationResult result) {
+            virtualSeconds += result.virtualSeconds();
+            result.violation().ifPresent(violation -> {
+                failures++;
+                endProgress();
+                System.err.println(result.seed() + ": " + violation.invariant() + " is violated");
+            });
+            if (++runs % 20 == 0) {
+                double realSeconds = (System.nanoTime() - start) / 1e9;
                 System.err.printf(
                         Locale.ROOT,
                         "\r%d runs, %d failures, %.1f runs/s, %.0f virtual s/s ",
@@ -212,13 +225,6 @@ public final class Main implements Callable<Integer> {
                         runs / realSeconds,
                         virtualSeconds / realSeconds);
             }
-        }
-
-        @Override
-        public void failed(SimulationResult result) {
-            endProgress();
-            System.err.println(
-                    result.seed() + ": " + result.violation().orElseThrow().invariant() + " is violated");
         }
     }
 

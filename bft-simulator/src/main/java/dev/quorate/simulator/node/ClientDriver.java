@@ -23,6 +23,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.situation.Situation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -127,7 +128,7 @@ public final class ClientDriver {
         config = Handovers.next(config, handover.message());
         places = new Places(config);
         if (config.clients().stream().noneMatch(other -> other.id().equals(client))) {
-            world.note("client was removed", client, "is not admitted any more");
+            world.note(Situation.CLIENT_REMOVED, client, "is not admitted any more");
             close();
             return;
         }
@@ -187,9 +188,7 @@ public final class ClientDriver {
             cancel(stop.timer());
         } else if (effect instanceof ClientEffect.Complete complete) {
             world.coverage().count("invocation completes: " + complete.result().outcome());
-            if (requestAnswered(event).isEmpty()) {
-                world.coverage().count("read completes without being ordered");
-            }
+
             if (!changes.contains(complete.ticket())) {
                 world.show(new Observation.Completed(
                         world.now(), client, session, complete.ticket(), complete.result(), requestAnswered(event)));
@@ -202,7 +201,7 @@ public final class ClientDriver {
             }
             listener.ended(fail.ticket(), Optional.empty());
         } else if (effect instanceof ClientEffect.Contradicted contradicted) {
-            world.note("client finds a replica faulty", client, "finds " + contradicted.replica() + " faulty");
+            world.note(Situation.CLIENT_CATCHES_LIAR, client, "finds " + contradicted.replica() + " faulty");
         } else {
             throw new IllegalStateException("the simulator does not know what to do with " + effect);
         }

@@ -21,6 +21,7 @@ import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.situation.Situation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -187,7 +188,7 @@ final class EpochRun {
         } else if (effect instanceof Effect.ForService work) {
             if (work instanceof Effect.InstallState install
                     && install.image().chunks().size() >= MANY_PARTS) {
-                world.coverage().count("replica has fetched a state of many parts");
+                world.situations().reached(Situation.LARGE_STATE_FETCHED);
             }
             process.service().give(work, this::handle);
         } else if (effect instanceof Effect.StartTimer start) {

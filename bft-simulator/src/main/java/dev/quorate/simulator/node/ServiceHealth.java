@@ -7,6 +7,7 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.situation.Situation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,7 @@ public final class ServiceHealth {
                 && halted.reason().contains("acceptChangedResults")) {
             // A restart has undone the corruption, so the replay gives other results. The operator follows the advice.
             acceptsChangedResults = true;
+            world.situations().reached(Situation.REPLAY_DIFFERS);
             world.scheduler().after(OPERATOR_NANOS, () -> replica.restart(true));
         } else if (!(observation instanceof Observation.CheckpointTaken) && !correctsItself(observation)) {
             world.show(observation);

@@ -15,6 +15,7 @@ import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.situation.Situation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class SimClient implements SimNetwork.Node {
         lastSession += random.between(1, 3);
         long session = lastSession + clockAhead * RequestId.SESSION_STEP;
         if (session < highestSession) {
-            world.coverage().count("client opens a session with a lower id, because its clock was set back");
+            world.situations().reached(Situation.CLIENT_CLOCK_SET_BACK);
         }
         highestSession = Math.max(highestSession, session);
         sessions.add(new SimSession(world, this, session, operations, plan.pipeline(), random));

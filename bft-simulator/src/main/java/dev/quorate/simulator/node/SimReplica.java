@@ -24,6 +24,7 @@ import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -196,11 +197,11 @@ public final class SimReplica implements SimNetwork.Node {
                 lifecycle.findings().forEach(finding -> world.coverage().count("store: " + finding.category()));
                 if (lifecycle.membership().config().usig().isPresent()
                         && world.usigs().wasAhead(id)) {
-                    world.coverage().count("USIG: was ahead of the store");
+                    world.situations().reached(Situation.COUNTER_AHEAD);
                 }
                 process = new ProcessRun(world, this, lifecycle, random);
             } catch (PowerFailure e) {
-                world.note("replica crashes while it starts", id, "crashes while it starts: " + e.getMessage());
+                world.note(Situation.CRASH_WHILE_STARTING, id, "crashes while it starts: " + e.getMessage());
                 endDisk(ending());
             } catch (IOException | ConfigException e) {
                 refused(e);
@@ -224,7 +225,7 @@ public final class SimReplica implements SimNetwork.Node {
     void entered(ClusterConfig config, Event.Recovered first) {
         world.usigs().entered(id, config);
         if (first.amnesic() && world.usigs().of(id).durability() == UsigDurability.VOLATILE) {
-            world.note("USIG: a volatile counter is lost", id, "has lost the counter of its USIG");
+            world.note(Situation.COUNTER_LOST, id, "has lost the counter of its USIG");
             mayForget = true;
         }
         if (watched && first.amnesic() && !mayForget) {
@@ -236,7 +237,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** It is no member of the epoch that follows. */
     void removed() {
-        world.note("replica was removed", id, "is no member of the cluster any more");
+        world.note(Situation.REPLICA_REMOVED, id, "is no member of the cluster any more");
         end(Ending.KILLED);
     }
 
@@ -355,11 +356,14 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** It has ended in the middle of what it did to its disk. */
     void crash(String during) {
-        world.note("replica crashes at its disk", id, "crashes during " + during);
+        world.note(Situation.CRASH_AT_DISK, id, "crashes during " + during);
         end(ending());
     }
 
     private void end(Ending ending) {
+        if (watched) {
+            world.situations().stopped(id);
+        }
         process.kill();
         process = null;
         paused = false;
@@ -415,7 +419,7 @@ public final class SimReplica implements SimNetwork.Node {
         if (paused) {
             world.note("replica resumes", id, "resumes");
             if (backlog.size() >= MUCH) {
-                world.coverage().count("replica resumes when much has piled up");
+                world.situations().reached(Situation.LONG_BACKLOG);
             }
         }
         pauses++;

@@ -14,6 +14,8 @@ import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.situation.Situations;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +38,7 @@ public final class World {
     private final Journal journal;
     private final SimNetwork network;
     private final Coverage coverage = new Coverage();
+    private final Situations situations;
     private final ValidatedFrames validatedFrames = new ValidatedFrames();
     private final List<Checker> checkers = new ArrayList<>();
     private final List<Consumer<Observation>> observers = new ArrayList<>();
@@ -57,6 +60,10 @@ public final class World {
         this.usigs = new SimulatedUsigs(members.replicas().size(), seed.stream("usigs"));
         this.services = services;
         this.journal = journal;
+        this.situations = new Situations(coverage, members.config());
+        journal.listen(situations::journaled);
+        observers.add(situations::observe);
+        noticeListeners.add(situations::noticed);
         this.network = new SimNetwork(
                 scheduler,
                 journal,
@@ -111,6 +118,10 @@ public final class World {
         return coverage;
     }
 
+    public Situations situations() {
+        return situations;
+    }
+
     ValidatedFrames validatedFrames() {
         return validatedFrames;
     }
@@ -157,6 +168,12 @@ public final class World {
     public void note(String kind, Object who, String what) {
         coverage.count(kind);
         journal.add(new SimEvent.Happened(now(), kind, who, what));
+    }
+
+    /** Notes a situation, in words. */
+    public void note(Situation situation, Object who, String what) {
+        situations.reached(situation);
+        journal.add(new SimEvent.Happened(now(), situation.description(), who, what));
     }
 
     /** An invariant is broken. The first violation counts: what comes after may be its consequence. */

@@ -2,6 +2,7 @@ package dev.quorate.simulator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.simulator.situation.Situation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -50,6 +51,23 @@ final class MainTest {
         assertThat(out.toString()).contains("6 runs, 0 failures", "configuration changes: ADDRESS");
     }
 
+    @Test
+    void aCampaignThatMissesASituationFailsAndNamesIt() {
+        assertThat(simulate("campaign", "--seeds", "1..1")).isEqualTo(1);
+
+        assertThat(out.toString())
+                .contains("pbft: 1 runs, 0 failures", "minbft --changes: 1 runs, 0 failures", "campaign failed: 4 of 4")
+                .containsPattern("missed in pbft: [A-Z_]+, replica")
+                .doesNotContain("missed in pbft: " + Situation.COUNTER_LOST);
+    }
+
+    @Test
+    void aCampaignEndsWhenItsTimeIsUp() {
+        simulate("campaign", "--minutes", "1e-12", "--jobs", "1");
+
+        assertThat(out.toString()).contains(": 1 of ");
+    }
+
     private static String digest(String json) {
         return json.replaceAll(".*\"digest\":\"([0-9a-f]*)\".*", "$1").strip();
     }
@@ -68,6 +86,8 @@ final class MainTest {
     void refusesWhatMakesNoSense() {
         assertThat(simulate("--seeds", "5..1")).isEqualTo(2);
         assertThat(simulate("--seeds", "a..b")).isEqualTo(2);
+        assertThat(simulate("campaign", "--minutes", "0")).isEqualTo(2);
+        assertThat(simulate("campaign", "--jobs", "0")).isEqualTo(2);
         assertThat(simulate("--seed", "1", "--seeds", "0..1")).isEqualTo(2);
         assertThat(simulate("--seed", "1", "--protocol", "paxos")).isEqualTo(2);
         assertThat(simulate("--seed", "1", "--signatures", "rot13")).isEqualTo(2);

@@ -1,0 +1,143 @@
+package dev.quorate.simulator.cli;
+
+import dev.quorate.core.Protocol;
+import dev.quorate.simulator.Simulation;
+import dev.quorate.simulator.SimulationResult;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The command {@code simulate campaign}. */
+@Command(
+        name = "campaign",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Runs the standard campaign: each seed in both protocols, with and without --changes.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:every invariant held, and every situation was reached",
+            "1:a run broke an invariant, or a situation was missed",
+            "2:the command is wrong, or the simulator itself failed"
+        })
+final class CampaignCommand implements Callable<Integer> {
+    private static final int SHOWN_EVENTS = 40;
+    private static final int RUNS_BETWEEN_REPORTS = 20;
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "A..B",
+            defaultValue = "0..4999",
+            converter = SeedRange.Converter.class,
+            description = "The seeds (default: ${DEFAULT-VALUE}). A short campaign may miss situations.")
+    private SeedRange seeds;
+
+    @Option(names = "--minutes", paramLabel = "M", description = "Begin no run after M minutes (default: no limit).")
+    private double minutes = Double.POSITIVE_INFINITY;
+
+    @Option(names = "--jobs", paramLabel = "N", description = "How many runs at a time (default: one a processor).")
+    private Integer jobs;
+
+    @Spec
+    private CommandSpec spec;
+
+    private record Part(String name, Campaign campaign) {}
+
+    private final List<Part> parts = new ArrayList<>();
+    private final SituationReport situations = new SituationReport();
+    private long start;
+    private long runs;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (!(minutes > 0)) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "--minutes must be above 0");
+        }
+        for (Protocol protocol : Protocol.values()) {
+            Supplier<Simulation> plain = () -> Simulation.ofRegisters().protocol(protocol);
+            parts.add(new Part(protocol.configName(), new Campaign(plain, this::ran)));
+            parts.add(new Part(
+                    protocol.configName() + " --changes",
+                    new Campaign(() -> plain.get().manyChanges(), this::ran)));
+        }
+        start = System.nanoTime();
+        try {
+            Jobs.run(0, planned() - 1, jobs, this::run);
+        } catch (IllegalArgumentException | IllegalStateException | ArithmeticException e) {
+            spec.commandLine().getErr().println("simulate: " + e.getMessage());
+            return ExitCode.USAGE;
+        }
+        spec.commandLine().getErr().println();
+        return summarize(spec.commandLine().getOut()) ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private long planned() {
+        return Math.multiplyExact(seeds.last() - seeds.first() + 1, parts.size());
+    }
+
+    /** The parts take turns, so that a time limit shortens all alike. */
+    private boolean run(long number) {
+        Part part = parts.get((int) (number % parts.size()));
+        return part.campaign().run(seeds.first() + number / parts.size()) && seconds() < minutes * 60;
+    }
+
+    private double seconds() {
+        return (System.nanoTime() - start) / 1e9;
+    }
+
+    private synchronized void ran(SimulationResult result) {
+        PrintWriter err = spec.commandLine().getErr();
+        situations.add(result.coverage());
+        result.violation()
+                .ifPresent(violation -> err.printf("%n%s is violated: %s%n", violation.invariant(), result.replay()));
+        if (++runs % RUNS_BETWEEN_REPORTS == 0) {
+            err.printf(
+                    Locale.ROOT,
+                    "\r%d of %d runs, %.1f runs/s, %d situations not reached yet ",
+                    runs,
+                    planned(),
+                    runs / seconds(),
+                    situations.missed().size());
+        }
+    }
+
+    /** Returns whether the campaign has passed. */
+    private boolean summarize(PrintWriter out) {
+        List<SimulationResult> failures = parts.stream()
+                .flatMap(part -> part.campaign().failures().values().stream())
+                .toList();
+        failures.forEach(failure -> out.println(failure.report(SHOWN_EVENTS)));
+        situations.print(out);
+        for (Part part : parts) {
+            Campaign campaign = part.campaign();
+            out.printf(
+                    Locale.ROOT,
+                    "%s: %d runs, %d failures, %d undecided%n",
+                    part.name(),
+                    campaign.runs(),
+                    campaign.failures().size(),
+                    campaign.undecided());
+        }
+        List<String> missed = situations.missed();
+        missed.forEach(situation -> out.println("missed " + situation));
+        boolean passed = failures.isEmpty() && missed.isEmpty();
+        out.printf(
+                Locale.ROOT,
+                "campaign %s: %d of %d runs in %.0f s, %d failures, %d situations missed%n",
+                passed ? "passed" : "failed",
+                runs,
+                planned(),
+                seconds(),
+                failures.size(),
+                missed.size());
+        return passed;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quorate.simulator.situation;
+
+import static dev.quorate.core.Protocol.MINBFT;
+import static dev.quorate.core.Protocol.PBFT;
+
+import dev.quorate.core.Protocol;
+
+/**
+ * A rare situation of correct replicas or clients. Runs that never reach it say nothing about it, so the standard campaign
+ * fails unless it reaches each one in each protocol that it applies to.
+ */
+public enum Situation {
+    // --- why a primary is suspected
+    PRIMARY_DISCONNECTED("replica suspects a primary whose connection is lost"),
+    PRIMARY_SLOW("replica suspects a primary that orders slowly"),
+    PRIMARY_RESIGNS("replica suspects a primary that asks for another view itself"),
+    NEW_VIEW_OVERDUE("replica suspects a primary whose NEW-VIEW does not come"),
+    VALUES_REFUSED("replica refuses a proposed time or prediction"),
+    PRIMARY_EQUIVOCATES("replica gets two proposals for one position", PBFT),
+    PRIMARY_OVERFILLS("replica gets more proposed bytes than fit into the window", PBFT),
+    FORGED_BATCH("replica gets a proposal with a forged request", PBFT),
+    PRIMARY_BREAKS_RULES("replica finds a message in the primary's stream that does not count", MINBFT),
+    PRIMARY_LACKS_STATE("primary resigns because it lacks the first state of its epoch"),
+
+    // --- view changes
+    VIEW_CHANGES_FAIL("replica leaves for three views without entering one"),
+    VIEW_SKIPPED("replica skips a view"),
+    VIEW_CHANGE_MISSED("replica enters a view that it has not left for"),
+    PRIMARIES_WRAP("view numbers pass n, so that a former primary leads again"),
+    COMMIT_AFTER_LEAVING("replica learns of a commit after it has left its view"),
+    VOTED_IN_TWO_VIEWS("batch is voted for in two views"),
+    COMMITTED_IN_TWO_VIEWS("position commits in different views"),
+    PROPOSAL_REPLACED("position gets votes for different batches in different views"),
+    NEW_VIEW_RESTS_ON_LIAR("NEW-VIEW rests on the VIEW-CHANGE of a liar"),
+    NEW_VIEW_FILLS_GAP("NEW-VIEW proposes a null batch below a prepared one", PBFT),
+    NEW_VIEW_CHOOSES("NEW-VIEW chooses between certificates of different views", PBFT),
+    NEW_VIEW_OF_UNEVEN_REPLICAS("NEW-VIEW rests on different stable checkpoints", PBFT),
+
+    // --- catching up
+    BATCH_FETCHED("replica is sent a batch that it lacked"),
+    STREAM_GAP("replica asks for a missing part of a stream", MINBFT),
+    STARTS_ORDERED("primary orders a STARTS", MINBFT),
+    STARTS_OVERDUE("backup sends a STARTS because CHECKPOINTs are overdue", MINBFT),
+    PAST_SENT("replica passes on a message of an earlier epoch", MINBFT),
+    WINDOW_FULL("replica has used up its window"),
+    CHECKPOINTS_STALL("replica reports that no checkpoint becomes stable"),
+    TRANSFER_SUPERSEDED("state transfer turns to a newer checkpoint"),
+    TRANSFER_SPANS_VIEWS("replica changes its view during a state transfer"),
+    LARGE_STATE_FETCHED("replica has fetched a state of many parts"),
+    LONG_BACKLOG("replica resumes when much has piled up"),
+
+    // --- divergence
+    DIVERGENCE_REPAIRED("replica repairs its diverged state"),
+    PRIMARY_DIVERGES("primary notices that it has diverged"),
+    WRONG_STATE_NAMED("replica names a peer that vouches for a wrong state"),
+    REPLAY_DIFFERS("replica halts because its replay gives other results"),
+
+    // --- crashes
+    CRASH_WITH_OPEN_PROPOSALS("primary stops with proposals that it has not executed"),
+    CRASH_IN_VIEW_CHANGE("replica stops during a view change"),
+    CRASH_IN_TRANSFER("replica stops during a state transfer"),
+    CRASH_IN_REPAIR("replica stops while it is diverged"),
+    CRASH_IN_REJOIN("replica stops while it rejoins"),
+    CRASH_WITHOUT_FIRST_STATE("replica stops before it has the first state of its epoch"),
+    CRASH_AT_DISK("replica crashes at its disk"),
+    CRASH_WHILE_STARTING("replica crashes while it starts"),
+    ALL_DOWN("all correct replicas are down at once"),
+    ORDERLY_STOP("replica reaches a checkpoint before it closes"),
+    COUNTER_AHEAD("USIG: was ahead of the store", MINBFT),
+    COUNTER_LOST("USIG: a volatile counter is lost", MINBFT),
+
+    // --- epochs
+    REJOINED("replica takes part again after it has lost its store"),
+    REJOINS_MEET("REJOINs of two replicas are executed in one epoch"),
+    CHANGE_DISPLACES_REJOIN("change takes the place of a renewal"),
+    PROTOCOL_CHANGES("cluster changes to the other protocol"),
+    EPOCH_ENDS_IN_VIEW_CHANGE("replica ends an epoch during a view change"),
+    EPOCHS_APART("replica is two changes behind another one"),
+    REPLICA_REMOVED("replica was removed"),
+
+    // --- clients
+    REQUEST_SKIPPED("replica skips an ordered request that is not next in its session"),
+    SESSION_EVICTED("client learns that its session was evicted"),
+    RESULT_FORGOTTEN("client learns that its result is no longer kept"),
+    RESULT_TOO_LARGE("client learns that its result is too large"),
+    FAST_READ("read completes without being ordered"),
+    CLIENT_CATCHES_LIAR("client finds a replica faulty"),
+    CLIENT_CLOCK_SET_BACK("client opens a session with a lower id, because its clock was set back"),
+    CLIENT_REMOVED("client was removed");
+
+    private final String description;
+
+    /** Null if it applies to all protocols. */
+    private final Protocol only;
+
+    Situation(String description) {
+        this(description, null);
+    }
+
+    Situation(String description, Protocol only) {
+        this.description = description;
+        this.only = only;
+    }
+
+    /** What happens, in words. It is also the name under which a run's coverage counts it. */
+    public String description() {
+        return description;
+    }
+
+    public boolean appliesTo(Protocol protocol) {
+        return only == null || only == protocol;
+    }
+}

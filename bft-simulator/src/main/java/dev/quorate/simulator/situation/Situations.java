@@ -1,0 +1,190 @@
+package dev.quorate.simulator.situation;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.simulator.Coverage;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.journal.SimEvent;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Detects the {@link Situation}s of one run from what its correct replicas and clients notice, send and show. The drivers
+ * report those that only they can see. Not thread-safe.
+ */
+public final class Situations {
+    private static final Map<MessageType, Situation> DELIVERIES = new EnumMap<>(Map.of(
+            MessageType.BATCH_BODY, Situation.BATCH_FETCHED,
+            MessageType.FETCH_LOG, Situation.STREAM_GAP,
+            MessageType.MIN_STARTS, Situation.STARTS_OVERDUE,
+            MessageType.MIN_PAST, Situation.PAST_SENT));
+
+    private final Coverage coverage;
+    private final ClusterConfig first;
+
+    /** The correct replicas that have ever run, by machine. */
+    private final Map<ReplicaId, Standing> replicas = new TreeMap<>();
+
+    private final ViewSituations views = new ViewSituations(replicas::containsKey);
+    private ClusterConfig newest;
+
+    /** @param first the configuration with which the run begins */
+    public Situations(Coverage coverage, ClusterConfig first) {
+        this.coverage = coverage;
+        this.first = first;
+        this.newest = first;
+    }
+
+    /** Counts a situation for the protocol of the newest epoch. */
+    public void reached(Situation situation) {
+        coverage.count(situation, newest.protocol());
+    }
+
+    private Standing at(ReplicaId machine) {
+        return replicas.computeIfAbsent(machine, id -> new Standing(coverage, first));
+    }
+
+    /** A correct replica reports something. */
+    public void noticed(ReplicaId machine, Notice notice) {
+        Standing replica = at(machine);
+        if (notice instanceof Notice.StateTransferStarted) {
+            replica.reaches(Situation.TRANSFER_SUPERSEDED, replica.transfers);
+            replica.transfers = true;
+        } else if (notice instanceof Notice.StateTransferFinished) {
+            replica.reaches(Situation.DIVERGENCE_REPAIRED, replica.diverged);
+            replica.transfers = false;
+            replica.diverged = false;
+        } else if (notice instanceof Notice.Diverged) {
+            replica.reaches(Situation.PRIMARY_DIVERGES, replica.leadsOn(machine));
+            replica.diverged = true;
+        } else if (notice instanceof Notice.RejoinExecuted rejoin) {
+            replica.reaches(
+                    Situation.REJOINS_MEET, replica.rejoiner != null && !replica.rejoiner.equals(rejoin.replica()));
+            replica.rejoiner = rejoin.replica();
+        } else {
+            replica.reaches(Situation.WRONG_STATE_NAMED, notice instanceof Notice.WrongState);
+            replica.reaches(Situation.CHECKPOINTS_STALL, notice instanceof Notice.CheckpointsStall);
+            replica.reaches(Situation.ORDERLY_STOP, notice instanceof Notice.ReadyToStop);
+            replica.reaches(Situation.REQUEST_SKIPPED, notice instanceof Notice.RequestSkipped);
+            views.noticed(replica, notice);
+        }
+    }
+
+    /** A correct replica or client shows something. */
+    public void observe(Observation observation) {
+        if (observation instanceof Observation.StatusSampled sampled) {
+            sampled(at(sampled.replica()), sampled.status());
+        } else if (observation instanceof Observation.Said said) {
+            sent(at(said.replica()), said.message().message());
+        } else if (observation instanceof Observation.Restarted restarted) {
+            restarted(at(restarted.replica()));
+        } else if (observation instanceof Observation.InEpoch entered) {
+            entered(at(entered.replica()), entered.config());
+        } else if (observation instanceof Observation.Rejoined rejoined) {
+            at(rejoined.replica()).reaches(Situation.REJOINED);
+        } else if (observation instanceof Observation.Completed completed) {
+            completed(completed);
+        }
+    }
+
+    /** Some messages are a situation by themselves, if a correct replica has sent them. */
+    public void journaled(SimEvent event) {
+        if (event instanceof SimEvent.Delivered delivered
+                && delivered.validation() instanceof Validation.Accepted accepted
+                && delivered.from() instanceof Peer.OfReplica sender) {
+            Situation situation = DELIVERIES.get(accepted.message().message().type());
+            if (situation != null && replicas.containsKey(sender.id())) {
+                at(sender.id()).reaches(situation);
+            }
+        }
+    }
+
+    /** A correct member's process ends, for whatever reason. */
+    public void stopped(ReplicaId machine) {
+        Standing replica = at(machine);
+        ProtocolStatus status = replica.status;
+        if (status != null) {
+            replica.reaches(
+                    Situation.CRASH_WITH_OPEN_PROPOSALS,
+                    replica.leadsOn(machine) && status.ordered().isAfter(status.executed()));
+            replica.reaches(Situation.CRASH_IN_REJOIN, status.rejoining().isPresent());
+            replica.reaches(
+                    Situation.CRASH_WITHOUT_FIRST_STATE,
+                    replica.transfers && replica.config.epoch().begin().isAfter(status.executed()));
+        }
+        replica.reaches(Situation.CRASH_IN_VIEW_CHANGE, replica.viewsLeft > 0);
+        replica.reaches(Situation.CRASH_IN_TRANSFER, replica.transfers);
+        replica.reaches(Situation.CRASH_IN_REPAIR, replica.diverged);
+        replica.forget();
+        replica.reaches(
+                Situation.ALL_DOWN,
+                replicas.size() > 1 && replicas.values().stream().allMatch(one -> one.status == null));
+    }
+
+    private void sampled(Standing replica, ProtocolStatus status) {
+        long end = status.stable().value() + replica.config.limits().get(Limit.WINDOW);
+        boolean advanced = replica.status != null && status.ordered().isAfter(replica.status.ordered());
+        replica.reaches(Situation.WINDOW_FULL, advanced && status.ordered().value() == end);
+        replica.status = status;
+    }
+
+    private void sent(Standing replica, Message message) {
+        replica.reaches(
+                Situation.STARTS_ORDERED,
+                message instanceof MinPrepare proposal
+                        && proposal.batch()
+                                .flatMap(Batch::ofReplica)
+                                .filter(MinStarts.class::isInstance)
+                                .isPresent());
+        views.sent(replica, message);
+    }
+
+    /** After a stop it is in the first epoch, unless it shows another one. Without a stop, its epoch has ended. */
+    private void restarted(Standing replica) {
+        if (replica.status == null) {
+            replica.config = first;
+        }
+    }
+
+    private void entered(Standing replica, ClusterConfig next) {
+        if (replica.status != null) {
+            boolean isChange = next.epoch().number() > replica.config.epoch().number();
+            replica.reaches(Situation.CHANGE_DISPLACES_REJOIN, isChange && replica.rejoiner != null);
+            replica.reaches(Situation.PROTOCOL_CHANGES, next.protocol() != replica.config.protocol());
+            replica.reaches(Situation.EPOCH_ENDS_IN_VIEW_CHANGE, replica.viewsLeft > 0);
+            replica.reaches(
+                    Situation.EPOCHS_APART,
+                    newest.epoch().number() >= replica.config.epoch().number() + 2);
+        }
+        replica.forget();
+        replica.config = next;
+        if (Epoch.isBefore(newest.epoch().code(), next.epoch().code())) {
+            newest = next;
+        }
+    }
+
+    private void completed(Observation.Completed completed) {
+        switch (completed.result().outcome()) {
+            case SESSION_EVICTED -> reached(Situation.SESSION_EVICTED);
+            case NUMBER_TOO_OLD -> reached(Situation.RESULT_FORGOTTEN);
+            case RESULT_TOO_LARGE -> reached(Situation.RESULT_TOO_LARGE);
+            default -> {
+                if (completed.request().isEmpty()) {
+                    reached(Situation.FAST_READ);
+                }
+            }
+        }
+    }
+}
