@@ -19,7 +19,6 @@ import java.util.TreeMap;
  * before the end of a run, because a replica that restored a checkpoint need not execute anything.
  */
 public final class AcknowledgedSurvivesChecker implements Checker {
-    private static final String NAME = "acknowledged-survives";
 
     private record Acknowledged(RequestId request, long position, long atNanos) {}
 
@@ -65,8 +64,7 @@ public final class AcknowledgedSurvivesChecker implements Checker {
                 acknowledged.subMap(from, true, position, true).values()) {
             for (Acknowledged a : there) {
                 if (a.position < position || !e.requests().contains(a.request)) {
-                    return Optional.of(new Violation(
-                            NAME,
+                    return Optional.of(Invariant.ACKNOWLEDGED_SURVIVES.violated(
                             "At " + Words.at(e.atNanos()) + " " + e.replica() + " got to " + e.sequenceNumber()
                                     + " without executing " + a.request + " at s=" + a.position
                                     + ", although its client had the result at " + Words.at(a.atNanos)
@@ -87,8 +85,7 @@ public final class AcknowledgedSurvivesChecker implements Checker {
         }
         Long position = executed.get(request.get());
         if (position == null) {
-            return Optional.of(new Violation(
-                    NAME,
+            return Optional.of(Invariant.ACKNOWLEDGED_SURVIVES.violated(
                     "At " + Words.at(c.atNanos()) + " " + c.client() + " accepted a result of " + request.get()
                             + ", but no correct replica has executed it: it believed too few replicas, or counted one"
                             + " twice, or a reply to something else."));
@@ -116,8 +113,7 @@ public final class AcknowledgedSurvivesChecker implements Checker {
                 .flatMap(List::stream)
                 .map(a -> a.request + " at s=" + a.position + " (acknowledged at " + Words.at(a.atNanos) + ")")
                 .toList();
-        return Optional.of(new Violation(
-                NAME,
+        return Optional.of(Invariant.ACKNOWLEDGED_SURVIVES.violated(
                 "At the end no correct replica has got further than s=" + highest + "; how far each has got: "
                         + reached + ". Acknowledged and lost: " + Words.some(requests)
                         + ". What the replicas had promised was not on their disks when they restarted, or they did"

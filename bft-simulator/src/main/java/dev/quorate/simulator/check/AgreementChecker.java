@@ -72,8 +72,8 @@ public final class AgreementChecker implements Checker {
             cause = "Compare the certificates with which each committed " + s + ", and their views; if the views"
                     + " differ, compare what the NEW-VIEWs between them chose for " + s + ".";
         }
-        return Optional.of(
-                new Violation("agreement", what(later) + " where " + what(earlier) + ", both at " + s + ". " + cause));
+        return Optional.of(Invariant.AGREEMENT.violated(
+                what(later) + " where " + what(earlier) + ", both at " + s + ". " + cause));
     }
 
     private static String what(Observation.Executed executed) {

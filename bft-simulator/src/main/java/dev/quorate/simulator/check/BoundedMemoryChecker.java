@@ -76,8 +76,7 @@ public final class BoundedMemoryChecker implements Checker {
         if (value <= bound) {
             return Optional.empty();
         }
-        return Optional.of(new Violation(
-                "bounded-memory",
+        return Optional.of(Invariant.BOUNDED_MEMORY.violated(
                 "At " + Words.at(sampled.atNanos()) + " " + sampled.replica() + " has " + value + " " + what
                         + ", more than the bound of " + bound + ". Its status: " + sampled.status()
                         + ". Whatever adds there has to be refused at the bound, or freed when a checkpoint becomes"

@@ -27,8 +27,7 @@ public final class CheckpointRootsChecker implements Checker {
                 .findFirst()
                 .map(s -> "The last checkpoint before it is at " + s + ".")
                 .orElse("It is the first checkpoint of the run.");
-        return Optional.of(new Violation(
-                "checkpoint-roots",
+        return Optional.of(Invariant.CHECKPOINT_ROOTS.violated(
                 "At " + later.sequenceNumber() + " " + what(later) + ", but " + what(earlier) + ". " + before
                         + " If both executed the same batches, which the agreement checker watches, then the state"
                         + " differs: the service is not deterministic or writes equal states as different bytes, or the"

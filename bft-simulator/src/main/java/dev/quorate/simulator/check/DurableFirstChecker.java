@@ -14,7 +14,6 @@ import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ViewChange;
-import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
@@ -89,7 +88,7 @@ public final class DurableFirstChecker implements Checker {
             amnesic.add(restarted.replica());
         } else if (observation instanceof Observation.InEpoch began) {
             ClusterConfig config = began.config();
-            int quorum = QuorumSystem.of(config.protocol(), config.n()).certificate();
+            int quorum = Quorums.of(config).q();
             preparesNeeded.put(config.epoch().code(), quorum - 1);
             new Places(config)
                     .memberAt(new Peer.OfReplica(began.replica()))
@@ -195,9 +194,7 @@ public final class DurableFirstChecker implements Checker {
     }
 
     private static Optional<Violation> violation(long atNanos, ReplicaId replica, String what) {
-        return Optional.of(new Violation(
-                "durable-first",
-                "At " + Words.at(atNanos) + " " + replica + " " + what
-                        + ". If the power failed now, it could contradict itself when it is back."));
+        return Optional.of(Invariant.DURABLE_FIRST.violated("At " + Words.at(atNanos) + " " + replica + " " + what
+                + ". If the power failed now, it could contradict itself when it is back."));
     }
 }

@@ -61,6 +61,6 @@ public final class EpochChecker implements Checker {
     }
 
     private static Optional<Violation> violation(long atNanos, String what) {
-        return Optional.of(new Violation("epochs", "At " + Words.at(atNanos) + " " + what + "."));
+        return Optional.of(Invariant.EPOCHS.violated("At " + Words.at(atNanos) + " " + what + "."));
     }
 }

@@ -16,7 +16,6 @@ import java.util.Optional;
  * executes a position again unless it restarted.
  */
 public final class ExactlyOnceChecker implements Checker {
-    private static final String NAME = "exactly-once";
 
     private record Session(ClientId client, long id) {}
 
@@ -95,7 +94,7 @@ public final class ExactlyOnceChecker implements Checker {
     }
 
     private static Optional<Violation> violation(Observation.Executed executed, String what) {
-        return Optional.of(
-                new Violation(NAME, "At " + Words.at(executed.atNanos()) + " " + executed.replica() + " " + what));
+        return Optional.of(Invariant.EXACTLY_ONCE.violated(
+                "At " + Words.at(executed.atNanos()) + " " + executed.replica() + " " + what));
     }
 }

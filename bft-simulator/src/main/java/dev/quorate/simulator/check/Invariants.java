@@ -3,8 +3,8 @@ package dev.quorate.simulator.check;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.simulator.check.duty.DutyChecker;
 import java.util.List;
 import java.util.Set;
 
@@ -17,15 +17,15 @@ public final class Invariants {
         int checkpointInterval = config.limits().get(Limit.CHECKPOINT_INTERVAL);
         return List.of(
                 new NoHaltChecker(),
+                new DutyChecker(correctClients),
                 new AgreementChecker(checkpointInterval),
                 new ValidityChecker(correctClients),
                 new ExactlyOnceChecker(),
                 new CheckpointRootsChecker(),
                 new AcknowledgedSurvivesChecker(checkpointInterval),
-                new ConsistentWordChecker(),
+                new NoEquivocationChecker(),
                 new DurableFirstChecker(
-                        QuorumSystem.of(config.protocol(), config.n()).certificate() - 1,
-                        Batches.nullBatch().digest()),
+                        Quorums.of(config).q() - 1, Batches.nullBatch().digest()),
                 new EpochChecker(),
                 new BoundedMemoryChecker(MemoryBounds.of(config)));
     }

@@ -11,7 +11,6 @@ import java.util.Optional;
  * value that never returns hides mistakes.
  */
 public final class LinearizabilityChecker<S> implements Checker {
-    private static final String NAME = "linearizability";
 
     private final Linearizability<S> linearizability;
     private final HistoryRecorder recorder = new HistoryRecorder();
@@ -30,8 +29,8 @@ public final class LinearizabilityChecker<S> implements Checker {
     @Override
     public Optional<Violation> observe(Observation observation) {
         return recorder.observe(observation)
-                .map(wrong -> new Violation(
-                        NAME, "At " + Words.at(observation.atNanos()) + " a client " + wrong + ": " + observation));
+                .map(wrong -> Invariant.LINEARIZABILITY.violated(
+                        "At " + Words.at(observation.atNanos()) + " a client " + wrong + ": " + observation));
     }
 
     /** What the clients have seen so far. */
@@ -48,10 +47,10 @@ public final class LinearizabilityChecker<S> implements Checker {
     public Optional<Violation> finish() {
         LinearizabilityVerdict verdict = verdict();
         if (verdict instanceof LinearizabilityVerdict.Undecided u) {
-            undecided = List.of(NAME + ": " + u.explanation());
+            undecided = List.of(Invariant.LINEARIZABILITY.label() + ": " + u.explanation());
         }
         return verdict instanceof LinearizabilityVerdict.NotLinearizable n
-                ? Optional.of(new Violation(NAME, n.explanation()))
+                ? Optional.of(Invariant.LINEARIZABILITY.violated(n.explanation()))
                 : Optional.empty();
     }
 

@@ -5,9 +5,14 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -126,4 +131,45 @@ public sealed interface Observation {
 
     /** A correct replica found its own state broken and stopped. */
     record ReplicaHalted(long atNanos, ReplicaId replica, String reason) implements Observation {}
+
+    /**
+     * A correct replica's state machine has recovered, at a start or in a new epoch.
+     *
+     * @param id its id in that epoch
+     * @param status where it stands after its recovery
+     */
+    record Began(
+            long atNanos,
+            ReplicaId replica,
+            ReplicaId id,
+            ClusterConfig config,
+            Event.Recovered memory,
+            ProtocolStatus status)
+            implements Observation {}
+
+    /** A correct replica has handled an event. This follows the effects of all earlier events, and precedes its own. */
+    record Handled(long atNanos, ReplicaId replica, Event event) implements Observation {}
+
+    /** A correct replica carries out an effect that is neither a record nor for a timer. */
+    record Applied(long atNanos, ReplicaId replica, Effect effect) implements Observation {}
+
+    /** A correct replica's record is durable. Unlike {@link Kept}, this has its place in the order of the effects. */
+    record Stored(long atNanos, ReplicaId replica, Verified<? extends Message> record) implements Observation {}
+
+    /** A session of a correct client has handled an event under this configuration. */
+    record ClientHandled(
+            long atNanos,
+            ClientId client,
+            long session,
+            ClusterConfig config,
+            ClientEvent event,
+            List<ClientEffect> effects)
+            implements Observation {}
+
+    /** A correct client leaves this configuration for the one that a HANDOVER names. */
+    record ClientFollowed(long atNanos, ClientId client, ClusterConfig config, Verified<Handover> handover)
+            implements Observation {}
+
+    /** A script has got this replica's key or a copy of its USIG, and may send anything in its name. */
+    record KeyShared(long atNanos, ReplicaId replica) implements Observation {}
 }

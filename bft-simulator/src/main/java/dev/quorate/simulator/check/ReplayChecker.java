@@ -100,6 +100,6 @@ public final class ReplayChecker implements Checker {
     public Optional<Violation> finish() {
         return new Replay(services.get(), limits, words, List.copyOf(batches.values()), ordered, reads)
                 .run()
-                .map(explanation -> new Violation("linearizability", explanation));
+                .map(explanation -> Invariant.LINEARIZABILITY.violated(explanation));
     }
 }

@@ -18,7 +18,6 @@ import java.util.Set;
  * compared; that they are the same everywhere is {@link AgreementChecker}'s.
  */
 public final class ValidityChecker implements Checker {
-    private static final String NAME = "validity";
 
     private final Set<ClientId> correctClients;
     private final Map<RequestId, Bytes> submitted = new HashMap<>();
@@ -43,8 +42,7 @@ public final class ValidityChecker implements Checker {
         if (before == null || before.equals(request.operation())) {
             return Optional.empty();
         }
-        return Optional.of(new Violation(
-                NAME,
+        return Optional.of(Invariant.VALIDITY.violated(
                 "A correct client signed two operations under one number: " + request.request() + " was " + before
                         + " and, at " + Words.at(request.atNanos()) + ", is " + request.operation()
                         + ". Its client code gives one number to two invocations."));
@@ -57,8 +55,7 @@ public final class ValidityChecker implements Checker {
             if (operation != null) {
                 expected.add(new Operation(request.client(), executed.sequenceNumber(), operation));
             } else if (correctClients.contains(request.client())) {
-                return Optional.of(new Violation(
-                        NAME,
+                return Optional.of(Invariant.VALIDITY.violated(
                         where(executed) + " executed " + request + ", which its client, a correct one, had not signed"
                                 + " by then. Somebody else made it up: a check of a"
                                 + " request's signature is missing on some path by"
@@ -71,8 +68,7 @@ public final class ValidityChecker implements Checker {
                 || OperationsDigest.of(expected).equals(executed.operations())) {
             return Optional.empty();
         }
-        return Optional.of(new Violation(
-                NAME,
+        return Optional.of(Invariant.VALIDITY.violated(
                 where(executed) + " executed " + Words.some(executed.requests()) + " with operations "
                         + executed.operations() + ", but what the clients signed under these names is "
                         + OperationsDigest.of(expected) + ". A request was altered on its way and its signature does"

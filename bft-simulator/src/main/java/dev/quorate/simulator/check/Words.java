@@ -5,13 +5,13 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** How explanations put things. */
-final class Words {
+public final class Words {
     private static final int LISTED = 6;
 
     private Words() {}
 
     /** A moment of virtual time, in milliseconds with all its digits. */
-    static String at(long nanos) {
+    public static String at(long nanos) {
         return String.format(Locale.ROOT, "%d.%06d ms", nanos / 1_000_000, nanos % 1_000_000);
     }
 

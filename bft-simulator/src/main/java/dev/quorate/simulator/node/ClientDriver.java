@@ -125,6 +125,9 @@ public final class ClientDriver {
 
     /** The epoch has ended that the client knows: goes on in the next one. */
     public void follow(Verified<Handover> handover) {
+        if (!closed) {
+            world.show(new Observation.ClientFollowed(world.now(), client, config, handover));
+        }
         config = Handovers.next(config, handover.message());
         places = new Places(config);
         if (config.clients().stream().noneMatch(other -> other.id().equals(client))) {
@@ -159,6 +162,7 @@ public final class ClientDriver {
             world.violated(new Violation("survives-input", client + " throws " + e + " when it handles " + event));
             return;
         }
+        world.show(new Observation.ClientHandled(world.now(), client, session, config, event, wanted));
         for (ClientEffect effect : wanted) {
             apply(effect, event);
         }

@@ -15,6 +15,7 @@ import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.journal.SimEvent;
@@ -166,7 +167,7 @@ final class EpochRun {
         try {
             wanted = core.protocol().handle(event);
         } catch (RuntimeException e) {
-            world.violated(new Violation("survives-input", id() + " throws " + e + " when it handles " + event));
+            world.violated(Invariant.SURVIVES_INPUT.violated(id() + " throws " + e + " when it handles " + event));
             replica.stop("it threw " + e);
             return;
         }

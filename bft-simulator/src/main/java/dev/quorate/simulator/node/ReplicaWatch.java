@@ -19,6 +19,7 @@ import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.OperationsDigest;
 import dev.quorate.simulator.check.Violation;
@@ -59,6 +60,7 @@ public final class ReplicaWatch {
     private final ReplicaCore core;
     private final ClusterConfig config;
     private final Driver driver;
+    private final Steps steps;
     private final ExecutionLog executions = new ExecutionLog();
     /** What the checkers have seen last; null at first. */
     private ProtocolStatus shown;
@@ -71,6 +73,7 @@ public final class ReplicaWatch {
         this.core = core;
         this.config = config;
         this.driver = driver;
+        this.steps = new Steps(machine, driver);
     }
 
     /**
@@ -90,11 +93,20 @@ public final class ReplicaWatch {
         if (!(event instanceof Event.ClockRead)) {
             sampleStatus();
         }
+        steps.handled(event, effects);
         left = !effects.isEmpty() && effects.get(effects.size() - 1) instanceof Effect.EndEpoch;
     }
 
-    /** The driver is about to carry out an effect. For a {@link Effect.Persist}, the store has written the record. */
+    /**
+     * The driver is about to carry out an effect. Call this for every effect, in their order. Only a {@link Effect.Persist}
+     * may come early: it counts as carried out once the store has written the record.
+     */
     public void applied(Effect effect) {
+        if (effect instanceof Effect.Persist record) {
+            kept(record.record());
+            return;
+        }
+        steps.applied(effect);
         if (effect instanceof Effect.Send send) {
             sent(send.message());
         } else if (effect instanceof Effect.Broadcast broadcast) {
@@ -104,8 +116,6 @@ public final class ReplicaWatch {
             }
         } else if (effect instanceof Effect.Execute execute) {
             executions.given(execute);
-        } else if (effect instanceof Effect.Persist record) {
-            kept(record.record());
         } else if (effect instanceof Effect.Report report && report.notice() instanceof Notice.Diverged diverged) {
             diverged(diverged);
         } else if (effect instanceof Effect.EndEpoch end) {
@@ -130,6 +140,8 @@ public final class ReplicaWatch {
         }
         driver.show(new Observation.Kept(now, machine, recovered.records(), driver.isDurable()));
         recovered.states().keySet().forEach(at -> driver.show(new Observation.StateKept(now, machine, at)));
+        driver.show(new Observation.Began(
+                now, machine, core.id(), config, recovered, core.protocol().status()));
     }
 
     private void executed(Event.Executed executed, List<Effect> effects) {
@@ -169,6 +181,7 @@ public final class ReplicaWatch {
             validOwn(record).ifPresent(messages::add);
         }
         driver.show(new Observation.Kept(driver.now(), machine, messages, driver.isDurable()));
+        steps.stored(messages.isEmpty() ? Optional.empty() : Optional.of(messages.get(0)));
     }
 
     /** Shows what binds this replica. Messages of earlier epochs, where it may have had another id, were shown then. */
@@ -189,13 +202,12 @@ public final class ReplicaWatch {
             return Optional.of(accepted.message());
         }
         driver.violated(
-                new Violation("makes-valid", core.id() + " sends or stores what it would reject: " + validation));
+                Invariant.MAKES_VALID.violated(core.id() + " sends or stores what it would reject: " + validation));
         return Optional.empty();
     }
 
     private void diverged(Notice.Diverged diverged) {
-        driver.violated(new Violation(
-                "diverged",
+        driver.violated(Invariant.DIVERGED.violated(
                 machine + " is correct, and says that its state at " + diverged.sequenceNumber() + " is "
                         + diverged.own() + ", while a quorum vouches for " + diverged.stable()
                         + ". Either the service is not deterministic, or a certificate was formed that must not"

@@ -215,7 +215,7 @@ public final class Scenario {
         return Adversary.sealer(
                 world.members().config(),
                 replica,
-                world.members().replicas().get(replica),
+                identity(replica),
                 world.usigs().cloneOf(new ReplicaId(replica)));
     }
 
@@ -265,8 +265,9 @@ public final class Scenario {
 
     // --- other configurations
 
-    /** The identity of a replica, spare or not. */
+    /** The identity of a replica, spare or not. From now on, messages in its name do not count as forged. */
     public Identity identity(int replica) {
+        world.show(new Observation.KeyShared(world.now(), new ReplicaId(replica)));
         return world.members().replicas().get(replica);
     }
 

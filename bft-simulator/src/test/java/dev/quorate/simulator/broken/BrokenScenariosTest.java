@@ -1,9 +1,7 @@
 package dev.quorate.simulator.broken;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.message.BatchBody;
@@ -29,17 +27,14 @@ import dev.quorate.simulator.scenario.Scripts;
 import dev.quorate.simulator.scenario.StateScripts;
 import dev.quorate.simulator.scenario.ViewChangeScripts;
 import dev.quorate.usig.UsigDurability;
-import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script is a test of a rule only if it fails where the rule is taken out. */
 final class BrokenScenariosTest {
@@ -295,22 +290,14 @@ final class BrokenScenariosTest {
     void p2FailsWhereSignaturesAreNotVerified() {
         assertThatThrownBy(() -> PrimaryScripts.p2ForgedRequests(UnverifiedSignatures.NAME))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("validity");
+                .hasMessageContaining("no-forgery");
     }
 
-    /**
-     * What it says to replicas is kept by then, so that only what becomes of the result gives it away, where none of its
-     * vote is left on the disk.
-     */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void h6FailsWhereClientsAreAnsweredBeforeTheSync(int operation) {
-        List<Throwable> noticed = LongStream.range(0, 5)
-                .mapToObj(seed -> catchThrowable(() -> CrashScripts.h6AVoteOfItsOwn(
-                        operation, seed, UsigDurability.LOG, BrokenStores.answeringEarly())))
-                .toList();
-        assertThat(noticed)
-                .allSatisfy(failure -> assertThat(failure).isInstanceOf(AssertionError.class))
-                .anySatisfy(failure -> assertThat(failure).hasMessageContaining("agreement"));
+    /** Its messages to replicas wait for the store. But it commits by a vote of its own that is not durable yet. */
+    @Test
+    void h6FailsWhereClientsAreAnsweredBeforeTheSync() {
+        assertThatThrownBy(() -> CrashScripts.h6AVoteOfItsOwn(0, 0, UsigDurability.LOG, BrokenStores.answeringEarly()))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageStartingWith("commit-quorum");
     }
 }

@@ -123,7 +123,7 @@ class BoundedMemoryCheckerTest {
                         2 * (limits.sectionBytes() + (4 << 20)),
                         OptionalLong.of(3L * limits.maxProposalBytes())));
         assertThat(Invariants.of(config, Set.of()))
-                .hasSize(10)
+                .hasSize(11)
                 .extracting(c -> c.getClass().getSimpleName())
                 .doesNotHaveDuplicates();
     }

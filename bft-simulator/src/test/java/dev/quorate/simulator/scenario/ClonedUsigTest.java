@@ -23,8 +23,8 @@ final class ClonedUsigTest {
     }
 
     @Test
-    @DisplayName("U4 a primary with two copies of its USIG breaks agreement, and the run says so")
-    void u4ClonedUsigBreaksAgreement() {
+    @DisplayName("U4 a primary with two copies of its USIG has replicas handle two streams, and the run says so")
+    void u4ClonedUsigForksItsStream() {
         Scenario scenario = Scenario.minbft(3).played(0).clients(2).start();
         PlayedReplica primary = scenario.played(0);
         Sealer copy = scenario.withClonedUsig(0);
@@ -37,7 +37,7 @@ final class ClonedUsigTest {
 
         assertThatThrownBy(() -> scenario.runFor(Duration.ofSeconds(1)))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("agreement");
+                .hasMessageContaining("one-stream");
     }
 
     @Test

@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * message with each counter of its USIG. One that has forgotten what it said is
  * watched again when it takes part again.
  */
-public final class ConsistentWordChecker implements Checker {
+public final class NoEquivocationChecker implements Checker {
     /** What a replica can say only once. Where a number is of no meaning it is 0. */
     private record Topic(String of, long view, long number) {}
 
@@ -52,6 +52,8 @@ public final class ConsistentWordChecker implements Checker {
 
     private final Map<Speaker, Word> words = new HashMap<>();
     private final Set<ReplicaId> amnesic = new HashSet<>();
+    /** How many messages have been observed. Several may have the same time. */
+    private long observed;
 
     @Override
     public Optional<Violation> observe(Observation observation) {
@@ -67,6 +69,7 @@ public final class ConsistentWordChecker implements Checker {
     }
 
     private Optional<Violation> said(Observation.Said said) {
+        observed++;
         Message message = said.message().message();
         Word word = words.computeIfAbsent(
                 new Speaker(said.replica(), said.message().envelope().membershipEpoch()), speaker -> new Word());
@@ -106,14 +109,14 @@ public final class ConsistentWordChecker implements Checker {
         return Optional.empty();
     }
 
-    /** In a stream counters say what came first, else the clock does. */
-    private static long order(Observation.Said said) {
+    /** In a stream, the counters say what came first. Otherwise the order of the observations does. */
+    private long order(Observation.Said said) {
         return said.message().message().type().proof() == Proof.UI
                 ? said.message().ui().place()
-                : said.atNanos();
+                : observed;
     }
 
-    private static Optional<Violation> vote(
+    private Optional<Violation> vote(
             Observation.Said said, Word word, String kind, View view, SequenceNumber at, Object digest) {
         Topic topic = new Topic(kind, view.number(), at.value());
         Optional<View> left = word.leftBefore(view, order(said));
@@ -123,7 +126,7 @@ public final class ConsistentWordChecker implements Checker {
         return once(said, word, topic, digest);
     }
 
-    private static Optional<Violation> left(Observation.Said said, Word word, View view, Object what) {
+    private Optional<Violation> left(Observation.Said said, Word word, View view, Object what) {
         word.left.putIfAbsent(view, order(said));
         return once(said, word, new Topic("VIEW-CHANGE", view.number(), 0), what);
     }
@@ -136,8 +139,7 @@ public final class ConsistentWordChecker implements Checker {
     }
 
     private static Optional<Violation> violation(Observation.Said said, String why) {
-        return Optional.of(new Violation(
-                "keeps-its-word",
+        return Optional.of(Invariant.KEEPS_ITS_WORD.violated(
                 "At " + Words.at(said.atNanos()) + " " + said.replica() + " said " + said.message() + " " + why
                         + ". What it had promised was not on its disk when it restarted, or it did not read it back."));
     }

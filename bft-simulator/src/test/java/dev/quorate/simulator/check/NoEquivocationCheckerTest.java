@@ -22,7 +22,7 @@ import dev.quorate.simulator.node.Members;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class ConsistentWordCheckerTest {
+final class NoEquivocationCheckerTest {
     private static final ReplicaId REPLICA = new ReplicaId(1);
     private static final Digest ONE = Digest.sha256(new byte[] {1});
     private static final Digest OTHER = Digest.sha256(new byte[] {2});
@@ -31,7 +31,7 @@ final class ConsistentWordCheckerTest {
     private static final Sealer SEALER = Adversary.sealer(
             MEMBERS.config(), REPLICA.value(), MEMBERS.replicas().get(REPLICA.value()), SimulatedUsigs.forged(0));
 
-    private final ConsistentWordChecker checker = new ConsistentWordChecker();
+    private final NoEquivocationChecker checker = new NoEquivocationChecker();
     private long now;
 
     private boolean accepts(Observation observation) {

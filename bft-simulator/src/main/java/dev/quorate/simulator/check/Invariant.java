@@ -1,0 +1,73 @@
+package dev.quorate.simulator.check;
+
+import java.util.Locale;
+
+/** Everything that a run can violate. docs/invariants.md states what each one demands. */
+public enum Invariant {
+    // The outcome
+    AGREEMENT,
+    VALIDITY,
+    EXACTLY_ONCE,
+    ACKNOWLEDGED_SURVIVES,
+    CHECKPOINT_ROOTS,
+    DIVERGED,
+    LINEARIZABILITY,
+    LIVENESS,
+    BOUNDED_MEMORY,
+    BOUNDED_WORK,
+    NO_HALT,
+    SURVIVES_INPUT,
+    MEMORY,
+
+    // Evidence
+    MAKES_VALID,
+    SOUND_EVIDENCE,
+    NO_FORGERY,
+    SOUND_BATCHES,
+
+    // Both protocols
+    KEEPS_ITS_WORD,
+    DURABLE_FIRST,
+    ACCEPTABLE_VALUES,
+    HOLDS_THE_BATCH,
+    WINDOW,
+    COMMIT_QUORUM,
+    ONE_BATCH_IN_A_VIEW,
+    COMMITTED_STAYS,
+    BELOW_THE_CHECKPOINT,
+    EXECUTES_IN_ORDER,
+    STABLE_QUORUM,
+    PROVEN_STATE,
+    LEAVES_WITH_SUPPORT,
+    VIEWS_RISE,
+    RESTARTS,
+    EPOCHS,
+    SILENT_UNTIL_REJOINED,
+    FRESH_READS,
+    REPLY_QUORUM,
+
+    // PBFT
+    VOTES_FOR_THE_PROPOSAL,
+    PREPARED_BEFORE_COMMIT,
+    COMPLETE_VIEW_CHANGE,
+    SOUND_NEW_VIEW,
+
+    // MinBFT
+    ONE_STREAM,
+    STARTS,
+    SENDERS_VIEW,
+    ONE_VOTE,
+    NO_LOWER_COUNTER,
+    ONE_BEGINNING,
+    READABLE_STREAMS;
+
+    /** The name by which a failure is reported, such as {@code exactly-once}. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** @param explanation what was seen and what should have been */
+    public Violation violated(String explanation) {
+        return new Violation(label(), explanation);
+    }
+}

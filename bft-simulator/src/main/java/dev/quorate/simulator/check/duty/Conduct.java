@@ -1,0 +1,156 @@
+package dev.quorate.simulator.check.duty;
+
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.BatchBody;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Observation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Follows one correct replica: keeps its {@link ReplicaRun} up to date, and shows its duties what it does. */
+final class Conduct {
+    private final Facts facts;
+    private final BiConsumer<Invariant, String> breaches;
+    /** Causes come before their consequences, because only the first breach is reported. */
+    private final List<Duty> duties = List.of(
+            new EvidenceDuty(),
+            new EpochDuty(),
+            new ViewDuty(),
+            new CheckpointDuty(),
+            new PbftDuty(),
+            new StreamDuty(),
+            new BeginningDuty(),
+            new BatchDuty(),
+            new ExecutionDuty(),
+            new RestartDuty());
+
+    private ReplicaRun run;
+
+    Conduct(Facts facts, BiConsumer<Invariant, String> breaches) {
+        this.facts = facts;
+        this.breaches = breaches;
+    }
+
+    void began(Observation.Began began) {
+        Event.Recovered memory = began.memory();
+        boolean continues = run != null
+                && !memory.amnesic()
+                && run.config.epoch().equals(began.config().epoch());
+        run = new ReplicaRun(began, continues, facts, breaches);
+        for (Duty duty : duties) {
+            duty.run = run;
+            duty.began(memory);
+        }
+        for (Verified<? extends Message> record : memory.records()) {
+            List<Statement> statements = Statement.allIn(record);
+            make(record, statements);
+            learn(record, statements);
+        }
+    }
+
+    void handled(Event event) {
+        if (event instanceof Event.Received received) {
+            List<Statement> statements = Statement.allIn(received.message());
+            for (Duty duty : duties) {
+                duty.receives(received.message(), statements);
+            }
+            learn(received.message(), statements);
+            return;
+        }
+        if (event instanceof Event.ClockRead clock) {
+            run.clockMillis = clock.wallClockMillis();
+        } else if (event instanceof Event.Drained drained) {
+            run.clockMillis = drained.wallClockMillis();
+        }
+        for (Duty duty : duties) {
+            duty.handles(event);
+        }
+    }
+
+    void stored(Verified<? extends Message> record) {
+        if (run.isOwn(record.message())) {
+            learnOwn(record);
+        }
+        for (Duty duty : duties) {
+            duty.stores(record);
+        }
+    }
+
+    void applied(Effect effect) {
+        if (effect instanceof Effect.Broadcast broadcast) {
+            sends(broadcast.message(), true);
+        } else if (effect instanceof Effect.Send send) {
+            sends(send.message(), false);
+        } else if (effect instanceof Effect.Report report) {
+            reports(report.notice());
+        } else {
+            for (Duty duty : duties) {
+                duty.applies(effect);
+            }
+        }
+    }
+
+    private void sends(Verified<? extends Message> message, boolean isNew) {
+        if (run.isOwn(message.message())) {
+            learnOwn(message);
+            for (Duty duty : duties) {
+                duty.sends(message, isNew);
+            }
+        }
+    }
+
+    private void reports(Notice notice) {
+        for (Duty duty : duties) {
+            duty.reports(notice);
+        }
+        if (notice instanceof Notice.ViewLeft left) {
+            run.view = left.target();
+            run.beginning = Optional.empty();
+        } else if (notice instanceof Notice.ViewEntered entered) {
+            run.view = entered.view();
+        } else if (notice instanceof Notice.CheckpointStable stable
+                && stable.sequenceNumber().isAfter(run.stable)) {
+            run.stable = stable.sequenceNumber();
+        } else if (notice instanceof Notice.Diverged) {
+            run.hasDiverged = true;
+        }
+    }
+
+    /** What a replica quotes of others is no evidence for itself: it must have received that. */
+    private void learnOwn(Verified<? extends Message> own) {
+        List<Statement> statements = new ArrayList<>(Statement.allIn(own));
+        statements.removeIf(statement -> !statement.author().equals(run.self));
+        make(own, statements);
+        if (!(own.message() instanceof BatchBody)) {
+            learn(own, statements);
+        }
+    }
+
+    private void make(Verified<? extends Message> message, List<Statement> statements) {
+        for (Statement statement : statements) {
+            if (statement.author().equals(run.self)) {
+                facts.made(statement, message.envelope().membershipEpoch());
+            }
+        }
+    }
+
+    private void learn(Verified<? extends Message> message, List<Statement> statements) {
+        Optional<Batch> batch = Statement.batchIn(message.message());
+        if (batch.isPresent()) {
+            run.knows.add(batch.get(), run.clockMillis);
+        }
+        for (Statement statement : statements) {
+            run.knows.add(statement.message());
+            for (Duty duty : duties) {
+                duty.learns(statement);
+            }
+        }
+    }
+}

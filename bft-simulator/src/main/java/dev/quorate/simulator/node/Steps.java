@@ -1,0 +1,100 @@
+package dev.quorate.simulator.node;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.simulator.check.Observation;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Shows the steps of one state machine in its own order: each event, and then its effects. An effect is shown only when it is
+ * carried out, and later events wait behind it. So checkers judge each effect by what the replica knew when it decided, and never
+ * see an effect that a crash has cancelled.
+ */
+final class Steps {
+    /** An event or an effect that has not been shown yet. */
+    private static final class Item {
+        private final Object step;
+        /** Records become durable in groups, and so before their turn. */
+        private boolean isDurable;
+        /** The message in a durable record; empty for a draft. */
+        private Optional<Verified<? extends Message>> record = Optional.empty();
+
+        private Item(Object step) {
+            this.step = step;
+        }
+    }
+
+    private final ReplicaId machine;
+    private final ReplicaWatch.Driver driver;
+    private final Deque<Item> waiting = new ArrayDeque<>();
+    /** Those of them that are records, and not durable yet. */
+    private final Deque<Item> unwritten = new ArrayDeque<>();
+
+    private boolean halted;
+
+    Steps(ReplicaId machine, ReplicaWatch.Driver driver) {
+        this.machine = machine;
+        this.driver = driver;
+    }
+
+    void handled(Event event, List<Effect> effects) {
+        if (!(event instanceof Event.Recovered)) {
+            waiting.add(new Item(event));
+        }
+        for (Effect effect : effects) {
+            // A halt cancels all effects that wait.
+            halted |= effect instanceof Effect.Halt;
+            if (isShown(effect)) {
+                waiting.add(new Item(effect));
+            }
+            if (effect instanceof Effect.Persist) {
+                unwritten.add(waiting.getLast());
+            }
+        }
+        showWhatIsDue();
+    }
+
+    private static boolean isShown(Effect effect) {
+        return !(effect instanceof Effect.StartTimer || effect instanceof Effect.StopTimer);
+    }
+
+    /** The next record is durable. */
+    void stored(Optional<Verified<? extends Message>> record) {
+        Item item = unwritten.remove();
+        item.isDurable = true;
+        item.record = record;
+        showWhatIsDue();
+    }
+
+    /** The next effect is carried out. It is not a record. */
+    @SuppressWarnings("ReferenceEquality") // Equal effects may wait behind each other.
+    void applied(Effect effect) {
+        if (halted || !isShown(effect)) {
+            return;
+        }
+        if (waiting.isEmpty() || waiting.remove().step != effect) {
+            throw new IllegalStateException("the driver applies an effect out of order: " + effect);
+        }
+        driver.show(new Observation.Applied(driver.now(), machine, effect));
+        showWhatIsDue();
+    }
+
+    private void showWhatIsDue() {
+        while (!halted
+                && !waiting.isEmpty()
+                && (waiting.element().step instanceof Event || waiting.element().isDurable)) {
+            Item item = waiting.remove();
+            if (item.step instanceof Event event) {
+                driver.show(new Observation.Handled(driver.now(), machine, event));
+            } else {
+                item.record.ifPresent(record -> driver.show(new Observation.Stored(driver.now(), machine, record)));
+            }
+        }
+    }
+}
