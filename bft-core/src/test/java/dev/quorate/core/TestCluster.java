@@ -6,14 +6,19 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.Signer;
 import dev.quorate.usig.Usig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A cluster's configuration and all of its keys, for tests: the same at every run. */
 public final class TestCluster {
     private static final SignatureScheme SCHEME = SignatureScheme.named(SignatureScheme.DEFAULT);
+    /** Making a signer costs as much as a signature. */
+    private static final Map<Integer, Signer> SIGNERS = new ConcurrentHashMap<>();
 
     private final ClusterConfig config;
 
@@ -28,11 +33,13 @@ public final class TestCluster {
     public static TestCluster of(Protocol protocol, int replicas, int clients, Limits limits, boolean fastReads) {
         List<ClusterConfig.ReplicaInfo> replicaInfos = new ArrayList<>();
         for (int i = 0; i < replicas; i++) {
-            replicaInfos.add(new ClusterConfig.ReplicaInfo(new ReplicaId(i), "localhost", 7000 + i, publicKey(key(i))));
+            replicaInfos.add(new ClusterConfig.ReplicaInfo(
+                    new ReplicaId(i), "localhost", 7000 + i, signer(i).publicKey()));
         }
         List<ClusterConfig.ClientInfo> clientInfos = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
-            clientInfos.add(new ClusterConfig.ClientInfo(new ClientId(i), publicKey(key(1000 + i))));
+            clientInfos.add(new ClusterConfig.ClientInfo(
+                    new ClientId(i), signer(1000 + i).publicKey()));
         }
         Bytes clusterId = Bytes.copyOf(new byte[ClusterConfig.CLUSTER_ID_BYTES]);
         Optional<UsigConfig> usigs = Optional.of(TestUsigs.of(
@@ -69,29 +76,20 @@ public final class TestCluster {
     }
 
     public Sealer replicaSealer(int id) {
-        return sealer(id, key(id));
+        return replicaSealer(id, TestUsigs.of(id));
     }
 
     /** Of a replica with that USIG. */
     public Sealer replicaSealer(int id, Usig usig) {
-        return sealer(id, key(id), usig);
+        return sealer(id, signer(id), usig);
     }
 
     public Sealer clientSealer(int id) {
-        return sealer(id, key(1000 + id));
+        return sealer(id, signer(1000 + id), TestUsigs.of(id));
     }
 
-    private Sealer sealer(int id, PrivateKey key) {
-        return sealer(id, key, TestUsigs.of(id));
-    }
-
-    private Sealer sealer(int id, PrivateKey key, Usig usig) {
-
-        try {
-            return new Sealer(config.clusterId(), config.epoch().code(), id, SCHEME.signer(key), Optional.of(usig));
-        } catch (InvalidKeyException e) {
-            throw new AssertionError(e);
-        }
+    private Sealer sealer(int id, Signer signer, Usig usig) {
+        return new Sealer(config.clusterId(), config.epoch().code(), id, signer, Optional.of(usig));
     }
 
     private static PrivateKey key(int number) {
@@ -101,11 +99,13 @@ public final class TestCluster {
         return new PrivateKey(SignatureScheme.DEFAULT, Bytes.wrap(seed));
     }
 
-    private static dev.quorate.crypto.PublicKey publicKey(PrivateKey key) {
-        try {
-            return SCHEME.publicKey(key);
-        } catch (InvalidKeyException e) {
-            throw new AssertionError(e);
-        }
+    private static Signer signer(int number) {
+        return SIGNERS.computeIfAbsent(number, unknown -> {
+            try {
+                return SCHEME.signer(key(number));
+            } catch (InvalidKeyException e) {
+                throw new AssertionError(e);
+            }
+        });
     }
 }

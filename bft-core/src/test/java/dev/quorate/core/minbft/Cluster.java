@@ -41,6 +41,8 @@ final class Cluster {
 
     private static final long TICK = Limits.defaults().get(Limit.STATUS_INTERVAL);
 
+    private static final int MAX_DELIVERIES = 20_000;
+
     private record InFlight(int from, int to, Bytes frame) {}
 
     /** What the network loses. */
@@ -132,8 +134,12 @@ final class Cluster {
 
     /** Delivers until nothing is under way. */
     void run() {
+        int delivered = 0;
         while (!network.isEmpty()) {
             while (!network.isEmpty()) {
+                if (++delivered > MAX_DELIVERIES) {
+                    throw new IllegalStateException("the messages never come to an end: " + this);
+                }
                 InFlight next = next();
                 if (!isLost(next)) {
                     deliver(next);

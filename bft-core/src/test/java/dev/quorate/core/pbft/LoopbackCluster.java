@@ -44,6 +44,8 @@ import java.util.stream.IntStream;
  * Whoever is cut off neither sends nor receives. A replica's "service" is the list of what it executed.
  */
 public final class LoopbackCluster {
+    private static final int MAX_DELIVERIES = 20_000;
+
     private record InFlight(int from, int to, Verified<? extends Message> message) {}
 
     private final TestCluster keys;
@@ -303,7 +305,10 @@ public final class LoopbackCluster {
 
     /** Delivers until nothing is under way. */
     public void run() {
-        while (true) {
+        for (int delivered = 0; ; delivered++) {
+            if (delivered > MAX_DELIVERIES) {
+                throw new IllegalStateException("the messages never come to an end");
+            }
             InFlight next = network.poll();
             if (next == null) {
                 for (int i = 0; i < replicas.size(); i++) {
