@@ -275,6 +275,24 @@ class OwnUsigTest {
         }
     }
 
+    /** The replica was down while the cluster changed to PBFT, and learns that from its file. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStartWithPbftForgetsTheCounter(boolean acceptChangedResults) throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log", 4);
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 1, certify(replica, 1, 3));
+            replica.discard(new Effect.Discard(new SequenceNumber(2)));
+        }
+        cluster.changed(ClusterChange.of(cluster.config).toPbft());
+        cluster.openAccepting(acceptChangedResults).close();
+        cluster.changed(cluster.toMinBftWithNewUsigs());
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            certify(replica, 1, 1);
+        }
+    }
+
     @Test
     void inTheNextEpochTheUsigsOfItsConfigurationCount() throws IOException {
         RealUsigs cluster = new RealUsigs(directory, "synced");

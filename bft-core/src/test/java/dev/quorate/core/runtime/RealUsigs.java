@@ -87,6 +87,23 @@ final class RealUsigs {
                 TestPlatform.setup(config, keys.replica(0), store, usigDirectory(0), bootstrap), Platform.PRODUCTION);
     }
 
+    ReplicaLifecycle openAccepting(boolean changedResults) throws IOException {
+        ReplicaSetup usual = TestPlatform.setup(config, keys.replica(0), Optional.of(store()), usigDirectory(0), true);
+        return ReplicaLifecycle.open(
+                new ReplicaSetup(
+                        config,
+                        usual.identity(),
+                        usual.service(),
+                        usual.observer(),
+                        usual.listener(),
+                        usual.usig(),
+                        usual.storage(),
+                        usual.bootstrap(),
+                        usual.files(),
+                        changedResults),
+                Platform.PRODUCTION);
+    }
+
     ReplicaLifecycle openWithUsigOf(int id) throws IOException {
         return ReplicaLifecycle.open(
                 TestPlatform.setup(config, keys.replica(0), Optional.of(store()), usigDirectory(id), true),
