@@ -14,6 +14,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replica 2 ends one epoch after another by rejoining without a reason. That must gain it nothing. K = 4, L = 8. */
@@ -88,6 +89,7 @@ class AcrossEpochsTest extends FourReplicas {
 
     @Test
     @DisplayName("N12 a replica catches up although each epoch is too short for its state transfer")
+    @Tag("slow")
     void n12ATransferOutlivesTheEpoch() {
         int chunks = 6;
         cluster.cutOff(3);

@@ -33,12 +33,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A service wrote its state in 66 000 parts. Replicas kept it, but its manifest was too long for a message: a replica that
  * was behind never caught up again.
  */
+@Tag("slow")
 class ManyPartsTest {
     private static final int PARTS = 66_000;
 

@@ -11,9 +11,11 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.wire.Verified;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is left in memory of what a faulty primary proposes. */
+@Tag("slow")
 class ManyProposalsTest {
     private static final int VARIANTS = 300;
     private static final TestCluster CLUSTER = TestCluster.pbft(4);

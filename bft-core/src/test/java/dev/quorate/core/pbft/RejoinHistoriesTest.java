@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -88,6 +89,7 @@ class RejoinHistoriesTest extends FourReplicas {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     @DisplayName("C6 whoever rejoins, and whoever restarts meanwhile, says nothing twice, and is needed afterwards")
+    @Tag("slow")
     void c6ReplicasRejoinAndRestart(long seed) {
         play(seed);
 

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Whatever passes validation executes without throwing, in both protocols. One replica is real. The test plays the others, which
  * commit every valid batch, whether the real one votes for it or not. Set {@code -Dbatches.seeds} for a longer search.
  */
+@Tag("slow")
 class ValidBatchesExecuteTest {
     private static final int REAL = 4;
     private static final int INTERVAL = 4;

@@ -17,9 +17,11 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A frame makes a replica allocate a small multiple of the frame, however it is made. */
+@Tag("slow")
 class AllocationTest {
     private static final int FRAME = 4 << 20;
     /** What a rejection itself may cost, and the classes that are loaded on the way. */

@@ -8,6 +8,7 @@ import static dev.quorate.core.wire.WireFixture.request;
 import static dev.quorate.core.wire.WireFixture.seal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
@@ -21,6 +22,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.minbft.MinBftRules;
@@ -134,5 +136,26 @@ class BatchOfReplicaTest {
             requireRejected(request, one);
             requireRejected(one, one);
         }
+    }
+
+    @Test
+    void aMessageThatTheProtocolDoesNotOrderMakesAnEmptyBatchThatGetsNoVote() {
+        Batch stable =
+                Batches.of(seal(new Stable(replica(0), starts(3, 2).message().certificate())));
+
+        Batch batch = accepted(stable);
+
+        assertThat(batch.digest()).isEqualTo(stable.digest());
+        assertThat(batch.ofReplica()).isEmpty();
+        assertThat(batch.authentic()).isFalse();
+        assertThat(accepted(Batches.of(rejoin)).authentic()).isTrue();
+    }
+
+    @Test
+    void x3NoOtherMessageOfAReplicaMayStandInABatch() {
+        Batch batch = Batches.of(seal(new MinViewChange(replica(0), new View(1))));
+
+        assertThat(WireFixture.rejected(validate(WireFixture.minPrepare(batch))))
+                .isEqualTo(RejectionReason.FORGED_REQUEST);
     }
 }

@@ -28,6 +28,7 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Request;
@@ -219,6 +220,64 @@ class BatchValidationTest {
 
         // The forged request inside is not reached.
         assertThat(rejected(frame, fromReplica(1))).isEqualTo(RejectionReason.BAD_SIGNATURE);
+    }
+
+    @Test
+    void aBatchOfExactlyTheLargestSizeIsLookedAt() {
+        for (int beyond = 0; beyond < 2; beyond++) {
+            Bytes body = Bytes.wrap(new byte[CONFIG.sizes().batch() + beyond]);
+            Envelope header = seal(proposal(0, 4, 9, batch(good))).envelope();
+
+            assertThat(rejected(MessageCodec.encode(header.beside(body)), fromReplica(0)))
+                    .isEqualTo(beyond == 0 ? RejectionReason.WRONG_DIGEST : RejectionReason.OVERSIZE);
+        }
+    }
+
+    @Test
+    void aBatchThatWasAskedForCostsNoVerification() {
+        MessageValidator validator = WireFixture.validator(CONFIG);
+        BatchBody asked = new BatchBody(new ReplicaId(0), new SequenceNumber(9), batch(good));
+
+        BatchBody received = (BatchBody) accepted(validator.validate(seal(asked).frame(), fromReplica(0)));
+
+        assertThat(received.batch().requests()).containsExactly(good.message());
+        assertThat(received.batch().authentic()).isFalse();
+        assertThat(validator.signaturesVerified()).isZero();
+    }
+
+    @Test
+    void aPrepareOfMinBftMayComeWithoutItsBatchButTheNullBatchIsAlwaysThere() {
+        MinPrepare header = WireFixture.minPrepare(batch(good)).header();
+        MinPrepare ofNothing = WireFixture.minPrepare(Batches.nullBatch());
+
+        assertThat(accepted(seal(header).frame(), fromReplica(0))).isEqualTo(header);
+        assertThat(accepted(seal(ofNothing.header()).frame(), fromReplica(0))).isEqualTo(ofNothing);
+    }
+
+    @Test
+    void theSeedDependsOnTheSecretTheTimeAndTheRequests() {
+        Bytes secret = WireFixture.text("secret");
+
+        assertThat(List.of(
+                        Batches.of(List.of(good), 1, secret, Bytes.EMPTY),
+                        Batches.of(List.of(good), 2, secret, Bytes.EMPTY),
+                        Batches.of(List.of(good), 1, Bytes.EMPTY, Bytes.EMPTY),
+                        Batches.of(List.of(request(1, 2, "a")), 1, secret, Bytes.EMPTY)))
+                .extracting(batch -> batch.values().seed())
+                .doesNotHaveDuplicates();
+        assertThat(Batches.of(List.of(), 1, secret, secret)).isEqualTo(Batches.nullBatch());
+    }
+
+    @Test
+    void aSealedProposalHoldsTheSameRequests() {
+        Verified<Request> change = WireFixture.CLUSTER
+                .clientSealer(1)
+                .seal(new Request(new RequestId(new ClientId(1), 1, 2), WireFixture.text("a change"), true));
+
+        Batch sealed =
+                seal(proposal(0, 4, 9, batch(good, change))).message().batch().orElseThrow();
+
+        assertThat(sealed.requests()).containsExactly(good.message(), change.message());
     }
 
     @Test

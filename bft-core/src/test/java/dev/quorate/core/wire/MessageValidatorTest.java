@@ -27,6 +27,8 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MessageType.Sender;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -38,6 +40,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,16 +59,18 @@ class MessageValidatorTest {
     @Test
     @DisplayName("B1: a bad signature is rejected, and does not spoil the good one that follows")
     void b1ABadSignatureIsRejected() throws Exception {
+        MessageValidator validator = WireFixture.validator(CONFIG);
         Envelope good = seal(PREPARE).envelope();
         byte[] flipped = good.signature().toArray();
         flipped[5] ^= 1;
 
-        assertThat(rejected(frame(with(good, Bytes.wrap(flipped))), fromReplica(1)))
+        assertThat(rejected(validator.validate(frame(with(good, Bytes.wrap(flipped))), fromReplica(1))))
                 .isEqualTo(RejectionReason.BAD_SIGNATURE);
-        assertThat(rejected(frame(with(good, Bytes.EMPTY)), fromReplica(1))).isEqualTo(RejectionReason.BAD_SIGNATURE);
-        assertThat(rejected(frame(with(good, Bytes.wrap(new byte[1000]))), fromReplica(1)))
+        assertThat(rejected(validator.validate(frame(with(good, Bytes.EMPTY)), fromReplica(1))))
                 .isEqualTo(RejectionReason.BAD_SIGNATURE);
-        assertThat(accepted(frame(good), fromReplica(1))).isEqualTo(PREPARE);
+        assertThat(rejected(validator.validate(frame(with(good, Bytes.wrap(new byte[1000]))), fromReplica(1))))
+                .isEqualTo(RejectionReason.BAD_SIGNATURE);
+        assertThat(accepted(validator.validate(frame(good), fromReplica(1)))).isEqualTo(PREPARE);
     }
 
     @Test
@@ -287,6 +292,46 @@ class MessageValidatorTest {
         Envelope padded = new Envelope(
                 status.clusterId(), status.type(), 1, 0, Bytes.wrap(new byte[1000]), Bytes.EMPTY, Bytes.EMPTY);
         assertThat(rejected(frame(padded), fromReplica(1))).isEqualTo(RejectionReason.OVERSIZE);
+    }
+
+    @Test
+    void onlyAClientsMessageFromAReplicaCountsAsForwarded() {
+        assertThat(isForwarded(REQUEST, fromReplica(3))).isTrue();
+        assertThat(isForwarded(REQUEST, fromClient(2))).isFalse();
+        assertThat(isForwarded(PREPARE, fromReplica(3))).isFalse();
+    }
+
+    private static boolean isForwarded(Message message, Peer from) {
+        return ((Validation.Accepted) WireFixture.validate(seal(message).frame(), from))
+                .message()
+                .isForwarded();
+    }
+
+    @Test
+    void readsAndTheirResultsHaveTheSameLimits() {
+        Read largest = new Read(REQUEST_ID, Bytes.wrap(new byte[WireFixture.MAX_OPERATION]));
+        Read larger = new Read(REQUEST_ID, Bytes.wrap(new byte[WireFixture.MAX_OPERATION + 1]));
+        assertThat(accepted(seal(largest).frame(), fromClient(2))).isEqualTo(largest);
+        assertThat(rejected(seal(larger).frame(), fromClient(2))).isEqualTo(RejectionReason.OVERSIZE);
+
+        ReadReply full = readReply(WireFixture.MAX_RESULT);
+        assertThat(accepted(seal(full).frame(), fromReplica(1))).isEqualTo(full);
+        assertThat(rejected(seal(readReply(WireFixture.MAX_RESULT + 1)).frame(), fromReplica(1)))
+                .isEqualTo(RejectionReason.OVERSIZE);
+    }
+
+    private static ReadReply readReply(int bytes) {
+        return new ReadReply(
+                replica(1), REQUEST_ID, SequenceNumber.ZERO, reply(bytes).answer());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"128, MALFORMED", "129, OVERSIZE"})
+    void aSmallMessageIsDecodedUpTo128Bytes(int bytes, RejectionReason reason) {
+        Envelope padded = new Envelope(
+                CONFIG.clusterId(), MessageType.COMMIT, 1, 0, Bytes.wrap(new byte[bytes]), Bytes.EMPTY, Bytes.EMPTY);
+
+        assertThat(rejected(frame(padded), fromReplica(1))).isEqualTo(reason);
     }
 
     @Test

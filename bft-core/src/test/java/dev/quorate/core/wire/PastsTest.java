@@ -105,8 +105,11 @@ class PastsTest {
     @Test
     @DisplayName("U10 a UI proves the one word for which it was given, and whose it is")
     void u10TheUiIsBoundToTheWordAndTheReplica() {
+        MessageValidator validator = WireFixture.validator(RENEWED.config());
         Verified<MinPast> past = Pasts.of(said, replica(1), NOW);
-        assertThat(accepted(past.frame(), fromReplica(1))).as("and remembered").isEqualTo(past.message());
+        assertThat(accepted(validator.validate(past.frame(), fromReplica(1))))
+                .as("and remembered")
+                .isEqualTo(past.message());
         Envelope good = past.envelope();
         Bytes other = seal(past(new MinViewChange(replica(1), new View(6))))
                 .envelope()
@@ -116,7 +119,8 @@ class PastsTest {
             new Envelope(good.clusterId(), good.type(), 1, NOW, other, good.signature(), Bytes.EMPTY),
             new Envelope(good.clusterId(), good.type(), 2, NOW, good.payload(), good.signature(), Bytes.EMPTY)
         }) {
-            assertThat(rejected(MessageCodec.encode(forged), fromReplica(1))).isEqualTo(RejectionReason.BAD_SIGNATURE);
+            assertThat(rejected(validator.validate(MessageCodec.encode(forged), fromReplica(1))))
+                    .isEqualTo(RejectionReason.BAD_SIGNATURE);
         }
     }
 

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.pbft.PbftRules;
@@ -115,6 +118,37 @@ final class SharedSignatureTest {
         assertThat(longest.length()).isEqualTo(SIGNATURE_BYTES + 1 + 6 * 32);
         assertThat(SharedSignature.isShaped(Bytes.wrap(new byte[longest.length() + 32]), SIGNATURE_BYTES))
                 .isFalse();
+    }
+
+    @Test
+    void oneRequestHasNoTree() {
+        assertThatThrownBy(() -> SharedSignature.sign(CLIENT, List.of(new byte[1]), signer()))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThat(SharedSignature.isShaped(Bytes.wrap(new byte[SIGNATURE_BYTES + 1]), SIGNATURE_BYTES))
+                .isFalse();
+    }
+
+    /** Otherwise anybody could make other valid frames of one request. */
+    @Test
+    void aPlaceBeyondTheTreeIsRefused() {
+        Envelope first = sealer.sealAll(requests(CLIENT, 2)).get(0).envelope();
+        byte[] proof = first.signature().toArray();
+        proof[SIGNATURE_BYTES] = 2;
+
+        assertRefused(first.with(Bytes.wrap(proof)), CLIENT);
+    }
+
+    @Test
+    void onlyRequestsShareASignature() throws InvalidKeyException {
+        Envelope vote = WireFixture.seal(new Checkpoint(new ReplicaId(1), new SequenceNumber(64), WireFixture.DIGEST))
+                .envelope();
+        Signer replica = SignatureScheme.named(CONFIG.signatureScheme())
+                .signer(WireFixture.CLUSTER.replica(1).key());
+        Bytes proof = SharedSignature.sign(1, List.of(vote.signedBytes(), new byte[1]), replica)
+                .get(0);
+
+        assertThat(WireFixture.rejected(MessageCodec.encode(vote.with(proof)), WireFixture.fromReplica(1)))
+                .isEqualTo(RejectionReason.BAD_SIGNATURE);
     }
 
     private static Signer signer() {

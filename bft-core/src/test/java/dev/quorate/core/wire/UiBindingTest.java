@@ -27,8 +27,11 @@ class UiBindingTest {
             CLUSTER.replicaSealer(1).seal(new MinViewChange(replica(1), new View(5)));
     private final Envelope good = sealed.envelope();
 
-    private static RejectionReason reason(Envelope envelope) {
-        return rejected(MessageCodec.encode(envelope), fromReplica(2));
+    /** Of a validator that has just verified the good one. */
+    private RejectionReason reason(Envelope envelope) {
+        MessageValidator validator = WireFixture.validator(CLUSTER.config());
+        accepted(validator.validate(sealed.frame(), fromReplica(2)));
+        return rejected(validator.validate(MessageCodec.encode(envelope), fromReplica(2)));
     }
 
     private Envelope withNumber(int offset, long number) {

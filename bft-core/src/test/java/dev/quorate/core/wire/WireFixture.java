@@ -99,25 +99,6 @@ final class WireFixture {
             CONFIG.limits());
     /** The same in the epoch after the first one: only there anything is of the past. */
     static final TestCluster RENEWED = CLUSTER.renewedAt(new SequenceNumber(256));
-    /** The rules of both protocols, each for its own messages. */
-    private static final MessageRules RULES = new MessageRules() {
-        private final MessageRules pbft = new PbftRules(CONFIG);
-        private final MessageRules minbft = new MinBftRules(MINBFT);
-
-        @Override
-        public boolean orders(MessageType type) {
-            return minbft.orders(type);
-        }
-
-        @Override
-        public Optional<RejectionReason> violation(Message message) {
-            boolean ofMinBft = message.type().name().startsWith("MIN_") || message.type() == MessageType.FETCH_LOG;
-            return (ofMinBft ? minbft : pbft).violation(message);
-        }
-    };
-
-    private static final MessageValidator VALIDATOR = new MessageValidator(CONFIG, RULES, TestUsigs.VERIFIER);
-    private static final MessageValidator LATER = new MessageValidator(RENEWED.config(), RULES, TestUsigs.VERIFIER);
 
     static final Digest DIGEST = Digest.sha256("digest".getBytes(US_ASCII));
     static final Beginning BEGINNING = new Beginning(
@@ -312,13 +293,32 @@ final class WireFixture {
                         .seal(message);
     }
 
-    /** What a replica says to a frame that is in the epoch of that frame, if it is one of these two. */
+    /** A new validator with the rules of both protocols, each for its own messages. */
+    static MessageValidator validator(ClusterConfig config) {
+        MessageRules pbft = new PbftRules(CONFIG);
+        MessageRules minbft = new MinBftRules(MINBFT);
+        MessageRules both = new MessageRules() {
+            @Override
+            public boolean orders(MessageType type) {
+                return minbft.orders(type);
+            }
+
+            @Override
+            public Optional<RejectionReason> violation(Message message) {
+                boolean ofMinBft = message.type().name().startsWith("MIN_") || message.type() == MessageType.FETCH_LOG;
+                return (ofMinBft ? minbft : pbft).violation(message);
+            }
+        };
+        return new MessageValidator(config, both, TestUsigs.VERIFIER);
+    }
+
+    /** What a new validator says to a frame. It is in the epoch of that frame, if that is one of these two. */
     static Validation validate(Bytes frame, Peer from) {
         boolean isLater = Envelope.unverified(frame)
                 .filter(envelope ->
                         envelope.membershipEpoch() == RENEWED.config().epoch().code())
                 .isPresent();
-        return (isLater ? LATER : VALIDATOR).validate(frame, from);
+        return validator(isLater ? RENEWED.config() : CONFIG).validate(frame, from);
     }
 
     /** The end of the channel over which {@code message} comes from its sender. */
@@ -329,13 +329,19 @@ final class WireFixture {
     }
 
     static Message accepted(Bytes frame, Peer from) {
-        Validation validation = validate(frame, from);
+        return accepted(validate(frame, from));
+    }
+
+    static Message accepted(Validation validation) {
         assertThat(validation).isInstanceOf(Validation.Accepted.class);
         return ((Validation.Accepted) validation).message().message();
     }
 
     static RejectionReason rejected(Bytes frame, Peer from) {
-        Validation validation = validate(frame, from);
+        return rejected(validate(frame, from));
+    }
+
+    static RejectionReason rejected(Validation validation) {
         assertThat(validation).isInstanceOf(Validation.Rejected.class);
         Validation.Rejected rejected = (Validation.Rejected) validation;
         assertThat(rejected.detail()).isNotBlank().hasSizeLessThan(200);

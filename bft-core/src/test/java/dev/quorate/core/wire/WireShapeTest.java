@@ -11,6 +11,7 @@ import dev.quorate.core.wire.WireShape.Kind;
 import dev.quorate.core.wire.proto.Wire;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,15 @@ class WireShapeTest {
     void aRejectionCostsNoStackTrace() {
         assertThat(new RejectedException(RejectionReason.MALFORMED, "x").getStackTrace())
                 .isEmpty();
+    }
+
+    @Test
+    void aShapeHasOnlyFieldsWhoseTagIsOneByte() {
+        assertThat(new WireShape(Collections.nCopies(15, Kind.BOOL).toArray(Kind[]::new)).fields())
+                .hasSize(15);
+        assertThatThrownBy(
+                        () -> new WireShape(Collections.nCopies(16, Kind.BOOL).toArray(Kind[]::new)))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     private static List<Kind> kinds(Descriptor schema) {

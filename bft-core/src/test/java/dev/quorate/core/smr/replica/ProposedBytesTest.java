@@ -23,6 +23,7 @@ import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +44,7 @@ class ProposedBytesTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     @DisplayName("X4 a primary with large requests fills up with null batches to the next checkpoint, and nobody waits")
+    @Tag("slow")
     void x4LargeRequests(Protocol protocol) {
         TestCluster keys = TestCluster.of(protocol, 4, 1, LIMITS);
         LoopbackCluster cluster = new LoopbackCluster(keys);

@@ -16,6 +16,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two sessions for each client, three requests for each session. */
@@ -167,6 +168,7 @@ class RequestPoolTest {
      */
     @Test
     @DisplayName("X4 requests that cannot be ordered take up no more than their client's share")
+    @Tag("slow")
     void x4RequestsWithoutTheFirst() {
         RequestPool large = new RequestPool(Limits.defaults());
         for (long session = 1; session <= 16; session++) {
@@ -187,6 +189,7 @@ class RequestPoolTest {
 
     @Test
     @DisplayName("X4 when all clients have too much, the one that has most makes way")
+    @Tag("slow")
     void x4ManyClients() {
         RequestPool large = new RequestPool(Limits.defaults());
         for (long session = 1; session <= 16; session++) {
@@ -211,6 +214,7 @@ class RequestPoolTest {
 
     @Test
     @DisplayName("X4 in a full pool, a request that cannot be ordered displaces nothing, and yields to one that can")
+    @Tag("slow")
     void x4BlockedSessionsYield() {
         RequestPool large = new RequestPool(Limits.defaults());
         for (long session = 1; session <= 16; session++) {

@@ -25,6 +25,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two sessions for each client, two results for each session. */
@@ -221,6 +222,7 @@ class SessionTableTest {
      * chunks with the small results of others.
      */
     @Test
+    @Tag("slow")
     void largeResultsAreWrittenOnce() {
         SessionTable large = new SessionTable(Limits.defaults());
         for (int i = 0; i < 90; i++) {
