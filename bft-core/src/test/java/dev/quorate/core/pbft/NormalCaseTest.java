@@ -7,20 +7,28 @@ import static dev.quorate.core.pbft.Steps.commit;
 import static dev.quorate.core.pbft.Steps.prePrepare;
 import static dev.quorate.core.pbft.Steps.prepare;
 import static dev.quorate.core.pbft.Steps.primary;
+import static dev.quorate.core.pbft.Steps.seq;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Footprint;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -233,6 +241,146 @@ class NormalCaseTest {
                 .nothingElse();
         assertThat(backup.status().logEntries()).isZero();
         backup.on(prepare(2, 0, 256, batch)).nothingElse();
+    }
+
+    @Test
+    void aRepeatedProposalIsADuplicate() {
+        Steps backup = backup(1);
+        Batch batch = batch(backup.request(0, 1, "a"));
+
+        backup.after(prePrepare(0, 1, batch))
+                .on(prePrepare(0, 1, batch))
+                .rejects(RejectionReason.DUPLICATE)
+                .nothingElse();
+    }
+
+    @Test
+    void b2TwoCommitsOfOneReplicaAreEvidenceButAreNotShownToIt() {
+        Steps backup = backup(1);
+        backup.after(commit(2, 0, 1, batch(backup.request(0, 1, "a"))));
+
+        backup.on(commit(2, 0, 1, batch()))
+                .rejects(RejectionReason.CONFLICTING)
+                .reports(Notice.Equivocation.class)
+                .nothingElse();
+    }
+
+    @Test
+    void b2ASecondVoteIsEvidenceAlsoAfterTheProposal() {
+        Steps backup = prepared(backup(1), "a");
+
+        backup.on(prepare(2, 0, 1, batch()))
+                .rejects(RejectionReason.CONFLICTING)
+                .reports(Notice.Equivocation.class);
+    }
+
+    @Test
+    void f34AReplicaThatIsShownAnotherVoteOfItsOwnHalts() {
+        Steps backup = prepared(backup(1), "a");
+
+        backup.on(prepare(1, 0, 1, batch()))
+                .rejects(RejectionReason.CONFLICTING)
+                .reports(Notice.Equivocation.class)
+                .halts()
+                .nothingElse();
+    }
+
+    @Test
+    void aReplicaHaltsIfTwoBatchesAreCommittedAtOnePosition() {
+        Steps backup = backup(1);
+        Batch batch = batch(backup.request(0, 1, "a"));
+        backup.after(committed(2, 2, batch()), committed(3, 2, batch()));
+
+        backup.commits(2, batch).halts().nothingElse();
+    }
+
+    @Test
+    void aBatchThatOthersHaveCommittedGetsAVoteWhateverItsTime() {
+        Steps backup = backup(1).clock(60_000);
+        Batch old = batch(backup.request(0, 1, "a"));
+        backup.after(committed(2, 1, old), committed(3, 1, old));
+
+        backup.on(prePrepare(0, 1, old))
+                .persists(prePrepare(0, 1, old))
+                .broadcasts(prepare(1, 0, 1, old))
+                .executes(1, "a")
+                .nothingElse();
+    }
+
+    private static Committed committed(int from, long at, Batch batch) {
+        return new Committed(new ReplicaId(from), seq(at), List.of(batch.digest()));
+    }
+
+    @Test
+    void aBackupThatDidNotVoteCommitsWhatTheOthersPreparedAndStoresItFirst() {
+        Steps backup = backup(1).clock(60_000);
+        Batch old = batch(backup.request(0, 1, "a"));
+        backup.after(prepare(2, 0, 1, old), prepare(3, 0, 1, old));
+
+        backup.on(prePrepare(0, 1, old))
+                .rejects(RejectionReason.UNACCEPTABLE_VALUES)
+                .persists(prePrepare(0, 1, old))
+                .persists(prepare(2, 0, 1, old))
+                .persists(prepare(3, 0, 1, old))
+                .broadcasts(commit(1, 0, 1, old))
+                .nothingElse();
+    }
+
+    @Test
+    void p2AForgedRequestGetsNoVoteButExecutesIfAQuorumCommitsIt() {
+        Steps backup = backup(1);
+        Batch good = batch(backup.request(0, 1, "a"));
+        Batch forged =
+                new Batch(Optional.empty(), good.requests(), good.values(), good.encoded(), good.digest(), false);
+        backup.after(commit(0, 0, 1, good), commit(2, 0, 1, good), commit(3, 0, 1, good));
+
+        backup.on(prePrepare(0, 1, forged))
+                .rejects(RejectionReason.FORGED_REQUEST)
+                .broadcasts(ViewMessages.wish(1, 1))
+                .executes(1, "a")
+                .nothingElse();
+    }
+
+    @Test
+    void aReplicaThatHasLostItsStoreExecutesButNeverVotes() {
+        Steps learner = backup(1).hasForgotten();
+        Batch batch = batch(learner.request(0, 1, "a"));
+
+        learner.on(prePrepare(0, 1, batch)).nothingElse();
+        learner.on(prepare(2, 0, 1, batch)).on(prepare(3, 0, 1, batch)).nothingElse();
+        learner.on(commit(0, 0, 1, batch)).on(commit(2, 0, 1, batch)).nothingElse();
+        learner.on(commit(3, 0, 1, batch)).executes(1, "a").nothingElse();
+    }
+
+    /** After a restart the replica would no longer know how it voted there. */
+    @Test
+    void c4AStablePositionGetsNoVote() {
+        Steps backup = Steps.replica(2, Steps.SMALL).after(ViewMessages.stable(0, 4, Unsigned.ROOT));
+        Batch batch = batch(backup.request(0, 1, "a"));
+
+        backup.on(prePrepare(0, 4, batch)).nothingElse();
+        backup.on(prepare(1, 0, 4, batch)).on(prepare(3, 0, 4, batch)).nothingElse();
+    }
+
+    @Test
+    void p9APrimaryThatProposesMoreBytesThanFitIsSuspected() {
+        Limits limits = Limits.defaults()
+                .with(Limit.MAX_OPERATION_BYTES, 30_000)
+                .with(Limit.MAX_BATCH_BYTES, 1)
+                .with(Limit.MAX_BATCH_REQUESTS, 1)
+                .with(Limit.WINDOW_BYTES, 1 << 20);
+        Steps backup = Steps.replica(1, limits);
+        Batch large = batch(backup.request(0, 1, "a".repeat(30_000)));
+        long fit = (limits.sectionBytes() + Footprint.of(limits.maxProposalBytes()))
+                / large.encoded().length();
+        for (long at = 1; at <= fit; at++) {
+            assertThat(backup.on(prePrepare(0, at, large)).sent(Prepare.class)).hasSize(1);
+        }
+
+        backup.on(prePrepare(0, fit + 1, large))
+                .rejects(RejectionReason.QUOTA_EXCEEDED)
+                .broadcasts(ViewMessages.wish(1, 1))
+                .nothingElse();
     }
 
     /** A backup that has committed itself, and lacks two more COMMITs. */

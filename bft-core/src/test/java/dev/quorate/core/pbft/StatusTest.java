@@ -1,5 +1,6 @@
 package dev.quorate.core.pbft;
 
+import static dev.quorate.core.pbft.Steps.TICK;
 import static dev.quorate.core.pbft.Steps.backup;
 import static dev.quorate.core.pbft.Steps.batch;
 import static dev.quorate.core.pbft.Steps.commit;
@@ -12,13 +13,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Test;
 
 /** What is lost on the way is sent again: each replica says where it is, and gets what comes next. */
 class StatusTest {
-    private static final Event TICK = new Event.TimerFired(new TimerId(TimerId.Kind.STATUS, View.ZERO));
 
     @Test
     void aReplicaThatLacksNothingIsQuietUntilTheIdleIntervalIsOver() {

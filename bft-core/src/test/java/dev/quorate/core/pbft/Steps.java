@@ -31,6 +31,8 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.state.TestImages;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Envelope;
@@ -45,6 +47,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * One replica and what happens to it, step by step: given an event, exactly these effects in this order. What is not
@@ -52,13 +55,19 @@ import java.util.TreeMap;
  * rejection.
  */
 final class Steps {
+    static final Event TICK = new Event.TimerFired(new TimerId(TimerId.Kind.STATUS, View.ZERO));
+    /** K = 4, L = 8. */
+    static final Limits SMALL =
+            Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8);
+
     private final TestCluster cluster;
+    private final ReplicaId self;
     private final PbftReplica replica;
     private Deque<Effect> effects = new ArrayDeque<>();
 
     private Steps(int id, TestCluster cluster, boolean predicts) {
         this.cluster = cluster;
-        ReplicaId self = new ReplicaId(id);
+        this.self = new ReplicaId(id);
         this.replica = new PbftReplica(cluster.config(), self, cluster.replicaSealer(id), predicts, new PbftParts());
     }
 
@@ -123,6 +132,39 @@ final class Steps {
             records.add(cluster.replicaSealer(message.replica().value()).seal(message));
         }
         return on(new Event.Recovered(new TreeMap<>(), records, false, false));
+    }
+
+    /** The replica starts without its store. */
+    Steps hasForgotten() {
+        return on(new Event.Recovered(new TreeMap<>(), List.of(), true, false));
+    }
+
+    /** These messages arrive. What they lead to is not under test. */
+    Steps after(ReplicaMessage... messages) {
+        for (ReplicaMessage message : messages) {
+            on(message).whatever();
+        }
+        return this;
+    }
+
+    /** So many status intervals pass. What that leads to is not under test. */
+    Steps afterTicks(int count) {
+        for (int i = 0; i < count; i++) {
+            on(TICK).whatever();
+        }
+        return this;
+    }
+
+    /** The others commit a batch in view 0. The effects from its execution on are left. */
+    Steps commits(long at, Batch batch) {
+        List<Integer> backups =
+                IntStream.range(1, 4).filter(id -> id != self.value()).boxed().toList();
+        if (self.value() != 0) {
+            after(prePrepare(0, at, batch));
+        }
+        return after(prepare(backups.get(0), 0, at, batch), prepare(backups.get(1), 0, at, batch))
+                .after(commit(backups.get(0), 0, at, batch))
+                .on(commit(backups.get(1), 0, at, batch));
     }
 
     Steps drained() {
@@ -280,6 +322,11 @@ final class Steps {
         return this;
     }
 
+    Steps stopsTimer() {
+        next(Effect.StopTimer.class, "stopping a timer");
+        return this;
+    }
+
     Steps halts() {
         next(Effect.Halt.class, "halting");
         return this;
@@ -300,6 +347,16 @@ final class Steps {
         List<Effect> all = List.copyOf(effects);
         effects.clear();
         return all;
+    }
+
+    /** What the step sends of one type, to one or to all. Its other effects are not under test. */
+    <M extends Message> List<M> sent(Class<M> type) {
+        return step().sent(type);
+    }
+
+    /** All effects that are left of the step. */
+    Step step() {
+        return new Step(effects());
     }
 
     ProtocolStatus status() {

@@ -1,0 +1,286 @@
+package dev.quorate.core.smr.checkpoint;
+
+import static dev.quorate.core.RejectionReason.UNEXPECTED;
+import static dev.quorate.core.RejectionReason.WRONG_DIGEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.message.FetchState;
+import dev.quorate.core.message.StatePart;
+import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.state.Manifest;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whom replica 1 asks for which part of a state. Part 0 is the manifest, part 1 the bookkeeping. */
+class StateTransferStepsTest extends TestParts {
+    private final StateTransfer transfer = parts.stateTransfer;
+    private StateImage state = state("a", "b", "c", "a");
+
+    private static StateImage stateOf(int chunks) {
+        return state(IntStream.range(1, chunks).mapToObj(Integer::toString).toArray(String[]::new));
+    }
+
+    private Step begin(long at) {
+        stable(at, state.root(seq(at)));
+        return step(() -> transfer.start(parts.checkpoints.certificate()));
+    }
+
+    private Step answers(int peer, long at, int part, Bytes content) {
+        return step(() -> transfer.onPart(sealed(new StatePart(id(peer), seq(at), part, content))));
+    }
+
+    private Step gives(int peer, int part) {
+        return answers(peer, 4, part, state.part(part));
+    }
+
+    private Step lacks(int peer, int part) {
+        return answers(peer, 4, part, Bytes.EMPTY);
+    }
+
+    /** As "peer:part". */
+    private static List<String> asked(Step step) {
+        return step.of(Effect.Send.class).stream()
+                .map(send ->
+                        send.to().value() + ":" + ((FetchState) send.message().message()).part())
+                .toList();
+    }
+
+    private List<String> askedAtTick() {
+        return asked(step(transfer::onTick));
+    }
+
+    @Test
+    void t1AllAreAskedForTheManifestAndEachChunkIsFetchedOnce() {
+        Step first = begin(4);
+        assertThat(first.notices(Notice.StateTransferStarted.class)).hasSize(1);
+        assertThat(asked(first)).containsExactly("2:0", "3:0", "0:0");
+        assertThat(begin(4).effects()).isEmpty();
+
+        assertThat(asked(gives(3, 0))).containsExactly("2:1", "3:2", "0:3", "2:4");
+        IntStream.of(1, 2, 3)
+                .forEach(part -> assertThat(gives(2, part).effects()).isEmpty());
+        StateImage installed = gives(2, 4).of(Effect.InstallState.class).get(0).image();
+
+        assertThat(installed.chunks()).isEqualTo(state.chunks());
+        assertThat(transfer.fetched()).isEmpty();
+        assertThat(parts.checkpoints.states().has(seq(4))).isTrue();
+        assertThat(parts.execution.isInstalling()).isTrue();
+    }
+
+    @Test
+    void whileTheServiceRestoresAStateNothingElseIsFetched() {
+        begin(4);
+        IntStream.rangeClosed(0, 4).forEach(part -> gives(2, part));
+
+        assertThat(gives(3, 0).rejections()).containsExactly(UNEXPECTED);
+        assertThat(begin(8).effects()).isEmpty();
+        assertThat(step(() -> repeat(3, transfer::onTick)).effects()).isEmpty();
+        assertThat(step(transfer::onInstalled).notices(Notice.StateTransferFinished.class))
+                .containsExactly(new Notice.StateTransferFinished(seq(4)));
+        assertThat(transfer.isRunning()).isFalse();
+        assertThat(parts.execution.executed()).isEqualTo(seq(4));
+    }
+
+    @Test
+    void aStateFromTheStoreIsNoTransferAndNoRepair() {
+        stable(4);
+        transfer.recover(new TreeMap<>(Map.of(seq(4), state)));
+        assertThat(transfer.isRunning()).isTrue();
+        step();
+
+        assertThat(transfer.onInstalled()).isFalse();
+
+        assertThat(step().effects()).isEmpty();
+        assertThat(parts.checkpoints.hasDiverged()).isTrue();
+    }
+
+    @Test
+    void whatWasNotAskedForIsRejected() {
+        assertThat(gives(2, 0).rejections()).containsExactly(UNEXPECTED);
+        begin(4);
+        assertThat(gives(2, 1).rejections()).containsExactly(UNEXPECTED);
+        assertThat(answers(2, 8, 0, state.part(0)).rejections()).containsExactly(UNEXPECTED);
+        gives(2, 0);
+
+        assertThat(gives(3, 0).effects()).as("only late").isEmpty();
+        assertThat(gives(3, 0).rejections()).containsExactly(UNEXPECTED);
+        gives(2, 1);
+        assertThat(gives(2, 1).rejections()).containsExactly(UNEXPECTED);
+    }
+
+    @Test
+    void t2APeerThatLiesIsNeitherAskedNorHeardAgain() {
+        begin(4);
+        assertThat(answers(3, 4, 0, state("other").part(0)).rejections()).containsExactly(WRONG_DIGEST);
+        assertThat(gives(3, 0).rejections()).containsExactly(UNEXPECTED);
+        assertThat(asked(gives(2, 0))).containsExactly("2:1", "0:2", "2:3", "0:4");
+
+        Step lie = answers(2, 4, 1, state.part(2));
+
+        assertThat(lie.rejections()).containsExactly(WRONG_DIGEST);
+        assertThat(asked(lie)).containsExactly("0:1", "0:3");
+        assertThat(asked(begin(8))).containsExactly("0:0");
+    }
+
+    @Test
+    void theNextTransferGivesALiarAnotherChance() {
+        begin(4);
+        answers(3, 4, 0, state.part(1));
+        IntStream.rangeClosed(0, 4).forEach(part -> gives(2, part));
+        transfer.onInstalled();
+
+        assertThat(asked(begin(8))).containsExactly("2:0", "3:0", "0:0");
+    }
+
+    @Test
+    void thePartsOfAPeerThatLacksTheStateGoToTheOthers() {
+        begin(4);
+        gives(3, 0);
+
+        assertThat(asked(lacks(2, 1))).containsExactly("3:1", "0:4");
+    }
+
+    @Test
+    void x4EachPeerIsAskedForSixteenPartsAtATime() {
+        state = stateOf(60);
+        begin(4);
+
+        assertThat(asked(gives(2, 0))).hasSize(48);
+        assertThat(asked(gives(3, 2))).containsExactly("3:49");
+        assertThat(gives(3, 60).effects()).as("early, but welcome").isEmpty();
+        assertThat(gives(3, 60).rejections()).containsExactly(UNEXPECTED);
+    }
+
+    @Test
+    void t5ThePartsOfASilentPeerGoToTheOthers() {
+        repeat(3, transfer::onTick);
+        begin(4);
+        gives(3, 0);
+        assertThat(askedAtTick()).isEmpty();
+        gives(3, 2);
+        gives(0, 3);
+
+        assertThat(askedAtTick()).containsExactly("3:1", "0:4");
+        assertThat(askedAtTick()).isEmpty();
+    }
+
+    @Test
+    void t5APartThatIsOverdueIsAlsoAskedOfTheLeastBusyOtherPeer() {
+        state = stateOf(7);
+        repeat(3, transfer::onTick);
+        begin(4);
+        gives(3, 0);
+        askedAtTick();
+        IntStream.of(1, 4).forEach(part -> gives(2, part));
+        gives(3, 2);
+        IntStream.of(3, 6).forEach(part -> gives(0, part));
+
+        assertThat(askedAtTick()).containsExactly("0:5", "3:7");
+        assertThat(asked(lacks(0, 5))).as("the other one may still answer").isEmpty();
+    }
+
+    @Test
+    void t5IfNobodyAnswersAllAreAskedAgainEverMoreRarely() {
+        begin(4);
+
+        assertThat(IntStream.rangeClosed(1, 53).filter(tick -> askedAtTick().size() == 3))
+                .containsExactly(2, 5, 10, 19, 36, 53);
+    }
+
+    @Test
+    void peersThatAllLackTheStateAreAskedAgainOnlyAtTheNextTick() {
+        begin(4);
+
+        IntStream.of(0, 2, 3)
+                .forEach(peer -> assertThat(lacks(peer, 0).effects()).isEmpty());
+
+        assertThat(askedAtTick()).containsExactly("2:0", "3:0", "0:0");
+    }
+
+    @Test
+    void t7WhenAllHaveMovedOnItFetchesWhatIsNewInTheirState() {
+        begin(4);
+        IntStream.of(0, 1, 2, 3).forEach(part -> gives(2, part));
+        state = state("b", "d");
+        stable(8, state.root(seq(8)));
+        lacks(0, 4);
+        lacks(2, 4);
+
+        Step step = lacks(3, 4);
+
+        assertThat(step.sent(FetchState.class)).hasSize(3).containsOnly(new FetchState(SELF, seq(8), 0));
+        assertThat(step.notices(Notice.StateTransferStarted.class)).isEmpty();
+        assertThat(asked(answers(2, 8, 0, state.part(0)))).containsExactly("2:3");
+        assertThat(transfer.fetched()).hasSize(2);
+    }
+
+    @Test
+    void t5ASingleSourceThatTricklesIsGivenUpInTheEnd() {
+        state = stateOf(HeldStates.LONGEST_WAIT_TICKS + 20);
+        repeat(3, transfer::onTick);
+        begin(4);
+        lacks(0, 0);
+        lacks(3, 0);
+        gives(2, 0);
+        stable(8);
+        for (int tick = 1; tick < HeldStates.LONGEST_WAIT_TICKS; tick++) {
+            assertThat(askedAtTick()).isEmpty();
+            gives(2, tick);
+        }
+
+        assertThat(askedAtTick()).containsExactly("2:0", "3:0", "0:0");
+    }
+
+    @Test
+    void chunksOfItsOwnStatesAndOfTheLastEpochAreNotFetched() {
+        parts.checkpoints.states().add(seq(0), state("a"));
+        Bytes b = state.part(3);
+        transfer.inherit(new Carryover(0, List.of(), new TreeMap<>(Map.of(Digest.sha256(b), b))));
+        begin(4);
+
+        assertThat(asked(gives(2, 0))).containsExactly("2:4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatGetsThereByExecutingKeepsItsState(boolean byTick) {
+        begin(4);
+        IntStream.rangeClosed(0, 3).forEach(part -> gives(2, part));
+        executeUpTo(4);
+
+        Step step = byTick ? step(transfer::onTick) : gives(2, 4);
+
+        assertThat(step.effects()).containsExactly(new Effect.Report(new Notice.StateTransferFinished(seq(4))));
+        assertThat(transfer.isRunning()).isFalse();
+        transfer.onTick();
+        assertThat(transfer.fetched()).isEmpty();
+    }
+
+    @Test
+    void aManifestMayComeInPages() {
+        Bytes page = state.manifest();
+        Bytes top = Bytes.wrap(ByteBuffer.allocate(Long.BYTES + Digest.LENGTH)
+                .putLong(-1)
+                .put(Digest.sha256(page).toArray())
+                .array());
+        stable(4, Manifest.root(seq(4), top));
+        transfer.start(parts.checkpoints.certificate());
+
+        assertThat(asked(answers(2, 4, 0, top))).containsExactly("2:1");
+        assertThat(asked(answers(2, 4, 1, page))).containsExactly("2:2", "3:3", "0:4", "2:5");
+        assertThat(transfer.fetched()).isEmpty();
+    }
+}

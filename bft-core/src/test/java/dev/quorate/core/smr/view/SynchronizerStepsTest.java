@@ -1,0 +1,322 @@
+package dev.quorate.core.smr.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.View;
+import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.smr.replica.CommonParts;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When replica 1 asks for another view, and when it leaves. The timeout is ten status intervals. */
+class SynchronizerStepsTest extends TestParts {
+    private Synchronizer synchronizer = parts.synchronizer;
+
+    private Step asks(int peer, long view) {
+        return step(() -> synchronizer.onReqViewChange(sealed(new ReqViewChange(id(peer), new View(view)))));
+    }
+
+    private Step areIn(long view, int... peers) {
+        return step(() -> IntStream.of(peers).forEach(peer -> synchronizer.onPeerView(id(peer), new View(view))));
+    }
+
+    private Step tick(long oldestWaiting) {
+        return step(() -> synchronizer.onTick(oldestWaiting));
+    }
+
+    private Step suspects() {
+        return step(() -> synchronizer.suspect("a reason"));
+    }
+
+    private Step timerFires(long view) {
+        return step(() -> synchronizer.onTimer(timer(view)));
+    }
+
+    private static TimerId timer(long view) {
+        return new TimerId(TimerId.Kind.VIEW, new View(view));
+    }
+
+    private static List<Long> wishes(Step step) {
+        return step.sent(ReqViewChange.class).stream()
+                .map(wish -> wish.view().number())
+                .toList();
+    }
+
+    @Test
+    void aSuspicionIsRepeatedForOneTimeoutAndMovesNobody() {
+        tick(0);
+        assertThat(wishes(suspects())).containsExactly(1L);
+        assertThat(suspects().effects()).isEmpty();
+
+        repeat(10, () -> assertThat(wishes(tick(0))).containsExactly(1L));
+
+        assertThat(tick(0).effects()).isEmpty();
+        assertThat(left).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 1", "11, 0"})
+    void theWishOfAPeerCountsForOneTimeout(int ticks, long view) {
+        asks(2, 1);
+        repeat(ticks, () -> tick(0));
+
+        asks(3, 1);
+
+        assertThat(synchronizer.view().number()).isEqualTo(view);
+    }
+
+    @Test
+    void v2ItLeavesForTheHighestViewThatTwoWant() {
+        asks(2, 9);
+
+        Step step = asks(3, 2);
+
+        assertThat(left).containsExactly(2L);
+        assertThat(step.effects()).containsExactly(new Effect.Report(new Notice.ViewLeft(new View(2))));
+        assertThat(synchronizer.isActive()).isFalse();
+    }
+
+    @Test
+    void itsOwnSuspicionCountsAtOnce() {
+        asks(2, 1);
+
+        suspects();
+
+        assertThat(left).containsExactly(1L);
+    }
+
+    @Test
+    void aPrimaryThatAsksForAnotherViewIsSuspected() {
+        assertThat(asks(0, 0).effects()).isEmpty();
+
+        assertThat(asks(0, 1).notices(Notice.PrimarySuspected.class)).hasSize(1);
+        assertThat(left).containsExactly(1L);
+    }
+
+    @Test
+    void aRequestThatWaitsForTheTimeoutIsSuspicious() {
+        assertThat(tick(9).effects()).isEmpty();
+        assertThat(wishes(tick(10))).containsExactly(1L);
+    }
+
+    @Test
+    void soIsAnythingElseThatWaitsThatLong() {
+        assertThat(step(() -> synchronizer.onWaited(9, "it")).effects()).isEmpty();
+        assertThat(wishes(step(() -> synchronizer.onWaited(10, "it")))).containsExactly(1L);
+
+        areIn(1, 2);
+        assertThat(synchronizer.timeoutDoublings())
+                .as("the view made progress meanwhile")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void v1UnreachablePrimariesArePassedOverButNoMoreThanF() {
+        use(7, SMALL);
+        synchronizer = parts.synchronizer;
+        synchronizer.resume(new View(1), true);
+        IntStream.of(2, 3, 4).forEach(peer -> synchronizer.onDisconnected(id(peer)));
+        assertThat(step().effects()).isEmpty();
+
+        assertThat(wishes(suspects())).containsExactly(4L);
+    }
+
+    @Test
+    void aPrimaryStaysSuspectWhileItsConnectionIsLost() {
+        assertThat(wishes(step(() -> synchronizer.onDisconnected(id(0))))).containsExactly(1L);
+        repeat(20, () -> assertThat(wishes(tick(0))).containsExactly(1L));
+
+        synchronizer.onConnected(id(0));
+        repeat(10, () -> tick(0));
+
+        assertThat(tick(0).effects()).isEmpty();
+    }
+
+    @Test
+    void theTimerStartsAndThePrimaryIsToBlameOnlyOnceAQuorumHasCome() {
+        asks(2, 2);
+        asks(3, 2);
+        assertThat(areIn(2, 2).effects()).isEmpty();
+        assertThat(suspects().effects()).isEmpty();
+        assertThat(timerFires(2).effects()).isEmpty();
+
+        assertThat(areIn(2, 3).effects()).containsExactly(new Effect.StartTimer(timer(2), Duration.ofSeconds(1)));
+
+        assertThat(tick(100).effects())
+                .as("requests do not count while it waits")
+                .isEmpty();
+        assertThat(timerFires(1).effects()).isEmpty();
+        assertThat(wishes(timerFires(2))).containsExactly(3L);
+        repeat(20, () -> assertThat(wishes(tick(0))).containsExactly(3L));
+    }
+
+    @Test
+    void theNextViewGetsTwiceTheTimeAfterANewViewThatDidNotCome() {
+        areIn(2, 2, 3);
+        timerFires(2);
+
+        Step step = areIn(3, 2, 3);
+
+        assertThat(step.of(Effect.StartTimer.class))
+                .containsExactly(new Effect.StartTimer(timer(3), Duration.ofSeconds(2)));
+        assertThat(step.of(Effect.StopTimer.class)).isEmpty();
+        assertThat(step.notices(Notice.ViewLeft.class)).hasSize(1);
+    }
+
+    @Test
+    void leavingOrEnteringStopsTheTimer() {
+        areIn(2, 2, 3);
+
+        assertThat(areIn(3, 2, 3).of(Effect.StopTimer.class)).containsExactly(new Effect.StopTimer(timer(2)));
+        assertThat(step(() -> synchronizer.enter(new View(3))).effects())
+                .containsExactly(
+                        new Effect.StopTimer(timer(3)), new Effect.Report(new Notice.ViewEntered(new View(3), id(3))));
+    }
+
+    @Test
+    void enteringAViewEndsTheOwnWishAndItsTimeoutWasLongEnough() {
+        areIn(2, 2, 3);
+        timerFires(2);
+
+        synchronizer.enter(new View(2));
+
+        assertThat(tick(0).effects()).isEmpty();
+        areIn(3, 2, 3);
+        assertThat(synchronizer.timeoutDoublings()).isZero();
+    }
+
+    @Test
+    void eachViewReportsItsOwnSuspicions() {
+        suspects();
+        synchronizer.enter(new View(2));
+
+        assertThat(suspects().notices(Notice.PrimarySuspected.class)).hasSize(1);
+    }
+
+    @Test
+    void v8GoingBackStopsTheReplica() {
+        areIn(2, 2, 3);
+
+        assertThat(step(() -> synchronizer.enter(new View(1))).of(Effect.Halt.class))
+                .hasSize(1);
+        assertThat(synchronizer.view()).isEqualTo(new View(2));
+    }
+
+    @Test
+    void v2APeerThatReportsALowerViewHasForgottenTheHigherOne() {
+        areIn(5, 2);
+        synchronizer.onStatus(id(2), new View(2));
+
+        synchronizer.onStatus(id(3), new View(5));
+
+        assertThat(left).containsExactly(2L);
+    }
+
+    @Test
+    void v2AnOldMessageDoesNotTakeAPeerBack() {
+        areIn(5, 2);
+        areIn(2, 2);
+
+        areIn(5, 3);
+
+        assertThat(left).containsExactly(5L);
+    }
+
+    @Test
+    void itsOwnOldMessagesSayNothingAboutWhereItIs() {
+        areIn(5, 1, 2);
+        synchronizer.onStatus(SELF, new View(5));
+        synchronizer.recall(SELF, new View(5));
+        tick(0);
+
+        assertThat(left).isEmpty();
+    }
+
+    @Test
+    void whatItRecallsAfterARestartMovesItAtTheNextTick() {
+        synchronizer.recall(id(2), new View(5));
+        synchronizer.recall(id(3), new View(5));
+        assertThat(left).isEmpty();
+
+        tick(0);
+
+        assertThat(left).containsExactly(5L);
+    }
+
+    @Test
+    void afterARestartTheNextTickStartsTheTimer() {
+        synchronizer.resume(new View(2), false);
+        synchronizer.recall(id(2), new View(2));
+        synchronizer.recall(id(3), new View(2));
+
+        assertThat(tick(0).of(Effect.StartTimer.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 3", "100, 6"})
+    void itAsksForTheViewInWhichAQuorumCanMeetButNoFurtherThanOneRound(long theirs, long wish) {
+        areIn(2, 2, 3);
+        synchronizer.recall(id(0), new View(theirs));
+        synchronizer.onStatus(id(3), View.ZERO);
+        synchronizer.recall(id(2), new View(theirs));
+
+        assertThat(wishes(suspects())).containsExactly(wish);
+    }
+
+    @Test
+    void itSupportsAPeerOnlyIfThatWantsMoreAndTheViewHasBegun() {
+        assertThat(step(() -> synchronizer.supportPeer("why")).effects()).isEmpty();
+        areIn(2, 2, 3);
+        asks(0, 3);
+        assertThat(step(() -> synchronizer.supportPeer("why")).effects()).isEmpty();
+
+        synchronizer.enter(new View(2));
+
+        assertThat(wishes(step(() -> synchronizer.supportPeer("why")))).containsExactly(3L);
+    }
+
+    @Test
+    void neitherItsOwnWishNorPeersInItsViewNeedSupport() {
+        areIn(2, 2, 3);
+        synchronizer.enter(new View(2));
+        suspects();
+
+        assertThat(step(() -> synchronizer.supportPeer("why")).effects()).isEmpty();
+    }
+
+    @Test
+    void p5AnEpochBeginsInItsFirstViewWithTheTimeoutOfTheLast() {
+        use(keys.renewedAt(seq(4)), new CommonParts());
+        parts.synchronizer.inherit(new Carryover(2, List.of(), new TreeMap<>()));
+
+        parts.synchronizer.onStarted();
+
+        assertThat(left).containsExactly(1L);
+        assertThat(parts.synchronizer.patienceInTicks()).isEqualTo(40);
+    }
+
+    @Test
+    void theTimeoutHalvesAfter32QuickBatches() {
+        synchronizer.inherit(new Carryover(2, List.of(), new TreeMap<>()));
+        tick(11);
+        repeat(32, synchronizer::onProgress);
+        tick(10);
+        repeat(31, synchronizer::onProgress);
+        assertThat(synchronizer.patienceInTicks()).isEqualTo(40);
+
+        synchronizer.onProgress();
+
+        assertThat(synchronizer.patienceInTicks()).isEqualTo(20);
+    }
+}
