@@ -321,6 +321,85 @@ class ClientProtocolTest {
     }
 
     @Test
+    void p6NowAndThenOneRequestGoesToAllFromTheStart() {
+        client.invokes(11, "a").whatever().sampleTimerFires().nothingElse();
+
+        client.invokes(12, "b").startsTimer(-2, 10_000).sendsToAll(2, "b").whatever();
+
+        client.replies(0, 1, "A").replies(1, 1, "A").whatever();
+        client.invokes(13, "c").startsTimer(-3, 10_000).sends(0, 3, "c").whatever();
+        assertThat(client.sampleTimers()).isEqualTo(2);
+    }
+
+    @Test
+    void l3WhatIsInvokedTogetherKeepsTheWindowToo() {
+        client.invokesAll(11, "a", "b", "c")
+                .startsTimer(-1, 10_000)
+                .startsTimer(-2, 10_000)
+                .startsTimer(-3, 10_000);
+
+        client.sends(0, 1, "a")
+                .startsTimer(1, 100)
+                .sends(0, 2, "b")
+                .startsTimer(2, 100)
+                .nothingElse();
+    }
+
+    @Test
+    void r3InTheNextEpochRequestsAreSentAgainAndEarlierRepliesDoNotCount() {
+        client.loses(1).invokesAll(11, "a", "b", "c").whatever();
+        client.replies(0, 7, 1, "A").nothingElse();
+
+        client.epochBegins()
+                .sendsToAll(1, "a")
+                .sendsToAll(2, "b")
+                .sends(1, 3, "c")
+                .startsTimer(3, 100)
+                .nothingElse();
+
+        client.replies(2, 7, 1, "A").nothingElse();
+        assertThat(client.client().view()).isEqualTo(new View(1));
+        client.replies(3, 1, "A")
+                .stopsTimer(1)
+                .stopsTimer(-1)
+                .completes(11, "A")
+                .nothingElse();
+    }
+
+    @Test
+    void aLateReplyOfAnEarlierViewTakesNothingBack() {
+        client.replies(1, 5, 1, "A").replies(1, 2, 1, "A").replies(2, 5, 1, "A");
+
+        assertThat(client.client().view()).isEqualTo(new View(5));
+    }
+
+    @Test
+    void wrongAnswersAreRecognisedForAsManyRequestsAsMayBeOutstanding() {
+        for (int number = 1; number <= 3; number++) {
+            client.invokes(number, "a").whatever();
+            client.replies(0, number, "A").replies(1, number, "A").whatever();
+        }
+
+        client.replies(2, 1, "lie").replies(3, 2, "lie");
+
+        assertThat(client.liars()).containsExactly(new ReplicaId(3));
+    }
+
+    @Test
+    void aReplicaThatStillHasAResultIsNotNamed() {
+        RequestId request = new RequestId(SELF, SESSION, 1);
+        Result forgotten = Result.error(Result.Outcome.NUMBER_TOO_OLD);
+        client.invokes(11, "a").whatever();
+        client.repliesTo(0, 0, request, forgotten)
+                .repliesTo(1, 0, request, forgotten)
+                .whatever();
+
+        client.replies(2, 1, "A");
+
+        assertThat(client.liars()).isEmpty();
+    }
+
+    @Test
     void aClientListensToAnswersOnly() {
         ClientRules rules = new ClientRules(TestCluster.pbft(4).config());
         for (MessageType type : MessageType.values()) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -22,6 +24,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,6 +45,8 @@ final class ClientSteps {
     private final ClientProtocol client;
     private final Deque<ClientEffect> effects = new ArrayDeque<>();
     private final List<ReplicaId> liars = new ArrayList<>();
+    private int sampleTimers;
+
     /** What it is to use. */
     private long session = SESSION;
 
@@ -132,8 +137,11 @@ final class ClientSteps {
     }
 
     ClientSteps repliesToRead(int replica, long number, long stamp, Answer answer) {
-        ReadReply reply = new ReadReply(
-                new ReplicaId(replica), new RequestId(SELF, SESSION, number), new SequenceNumber(stamp), answer);
+        return repliesToRead(replica, new RequestId(SELF, SESSION, number), stamp, answer);
+    }
+
+    ClientSteps repliesToRead(int replica, RequestId read, long stamp, Answer answer) {
+        ReadReply reply = new ReadReply(new ReplicaId(replica), read, new SequenceNumber(stamp), answer);
         return on(
                 new ClientEvent.ReadReplyReceived(cluster.replicaSealer(replica).seal(reply)));
     }
@@ -164,6 +172,19 @@ final class ClientSteps {
         return on(new ClientEvent.ReplyReceived(cluster.replicaSealer(replica).seal(reply)));
     }
 
+    ClientSteps sampleTimerFires() {
+        return on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.SAMPLE, 0)));
+    }
+
+    /** The next epoch begins: its first primary is replica 1, and three requests may be outstanding. */
+    ClientSteps epochBegins() {
+        ClusterConfig plan = ClusterChange.of(cluster.config())
+                .limit(Limit.REQUESTS_PER_SESSION, 3)
+                .next();
+        ClusterConfig next = cluster.config().followedBy(bytes(plan.toYaml()), new SequenceNumber(64), Digest.sha256());
+        return on(new ClientEvent.EpochBegan(next, cluster.in(next).clientSealer(2)));
+    }
+
     ClientSteps timerFires(long number) {
         return on(new ClientEvent.TimerFired(timer(number)));
     }
@@ -178,9 +199,10 @@ final class ClientSteps {
             }
             return false;
         });
-        // When to sample is tested by itself.
-        effects.removeIf(effect ->
-                effect instanceof ClientEffect.StartTimer start && start.timer().kind() == ClientTimer.Kind.SAMPLE);
+        if (effects.removeIf(effect ->
+                effect instanceof ClientEffect.StartTimer start && start.timer().kind() == ClientTimer.Kind.SAMPLE)) {
+            sampleTimers++;
+        }
         return this;
     }
 
@@ -198,6 +220,11 @@ final class ClientSteps {
     /** The replicas that were named for a wrong answer, in the order in which that happened. */
     List<ReplicaId> liars() {
         return liars;
+    }
+
+    /** How often the timer for the next sample was started. */
+    int sampleTimers() {
+        return sampleTimers;
     }
 
     // --- effects, in their order

@@ -2,9 +2,11 @@ package dev.quorate.core.client;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.quorum.QuorumSystem;
 import java.util.function.Consumer;
@@ -260,6 +262,84 @@ class FastReadTest {
         client.reads(13, "c")
                 .startsTimer(-3, 10_000)
                 .sends(0, 1, "c")
+                .startsTimer(1, 100)
+                .nothingElse();
+    }
+
+    @Test
+    void l1RepliesToTheReadsOfOthersDoNotCount() {
+        Answer answer = Answer.whole(Result.ok(ClientSteps.bytes("v")));
+        client.reads(11, "get").whatever();
+
+        for (int replica = 0; replica < 4; replica++) {
+            client.repliesToRead(replica, new RequestId(new ClientId(3), ClientSteps.SESSION, 1), 5, answer);
+            client.repliesToRead(replica, new RequestId(ClientSteps.SELF, 8, 1), 5, answer)
+                    .nothingElse();
+        }
+    }
+
+    @Test
+    void b3AReplicasFirstReplyToAReadStands() {
+        client.reads(11, "get").whatever();
+        client.repliesToRead(0, 1, 4, "old").repliesToRead(1, 1, 5, "v").repliesToRead(2, 1, 5, "v");
+
+        client.repliesToRead(0, 1, 5, "v").nothingElse();
+    }
+
+    @Test
+    void l5DifferentResultsWithOneStampDoNotCount() {
+        client.reads(11, "get").whatever();
+
+        client.repliesToRead(0, 1, 5, "lie")
+                .repliesToRead(1, 1, 5, "v")
+                .repliesToRead(2, 1, 5, "v")
+                .nothingElse();
+    }
+
+    @Test
+    void anErrorCompletesNoReadWhateverTheQuorum() {
+        ClientSteps trusting = ClientSteps.withFastReads(new ClientParts() {
+            @Override
+            protected int readQuorum(QuorumSystem quorums) {
+                return 1;
+            }
+        });
+        trusting.reads(11, "get").whatever();
+
+        trusting.repliesToRead(0, 1, 1, CANNOT_READ).nothingElse();
+    }
+
+    @Test
+    void aReadThatHasTimedOutIsNotCompletedLater() {
+        client.reads(11, "a").whatever().reads(12, "b").whatever();
+        client.timerFires(-2).fails(12, InvocationException.Reason.TIMEOUT).nothingElse();
+
+        client.repliesToRead(0, 2, 5, "v").repliesToRead(1, 2, 5, "v");
+        client.repliesToRead(2, 2, 5, "v").stopsReadTimer(2).nothingElse();
+        client.readTimerFires(2).nothingElse();
+    }
+
+    @Test
+    void aReadThatCannotBeOrderedEitherFailsOnce() {
+        client.reads(11, "get").whatever();
+        for (int i = 0; i < 65 * ClientSteps.MAX_OUTSTANDING; i++) {
+            client.invokes(100 + i, "a").whatever();
+        }
+
+        client.readTimerFires(1)
+                .stopsReadTimer(1)
+                .fails(11, InvocationException.Reason.OVERLOADED)
+                .stopsTimer(-1)
+                .nothingElse();
+    }
+
+    @Test
+    void r3AReadOfTheLastEpochIsOrderedInTheNext() {
+        client.reads(11, "get").whatever();
+
+        client.epochBegins()
+                .stopsReadTimer(1)
+                .sends(1, 1, "get")
                 .startsTimer(1, 100)
                 .nothingElse();
     }

@@ -3,9 +3,12 @@ package dev.quorate.core.client;
 import static dev.quorate.core.client.ClientSteps.SELF;
 import static dev.quorate.core.client.ClientSteps.SESSION;
 import static dev.quorate.core.message.RequestId.QUESTION;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.crypto.Bytes;
 import org.junit.jupiter.api.Test;
 
 /** Which id a client's session has. */
@@ -86,5 +89,42 @@ class SessionIdTest {
                 .stopsTimer(-2)
                 .completes(2, "v")
                 .nothingElse();
+    }
+
+    @Test
+    void replicasMayDisagreeAboutAUsableId() {
+        ClientSteps client = ClientSteps.beforeItsSessionIsOpen();
+        client.regains(0).whatever();
+
+        client.mayUse(3, HIGHER).mayUse(0, SESSION).mayUse(1, SESSION).whatever();
+
+        assertThat(client.liars()).isEmpty();
+    }
+
+    @Test
+    void theResultsOfAnEvictedSessionSayNothingAboutTheNext() {
+        ClientSteps client = ClientSteps.ofFourReplicas();
+        RequestId second = new RequestId(SELF, SESSION, 2);
+        Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
+        client.invokesAll(1, "a", "b").whatever();
+        client.replies(0, 1, "A").replies(1, 1, "A").whatever();
+        client.repliesTo(0, 0, second, evicted).repliesTo(1, 0, second, evicted).whatever();
+        client.usesSession(HIGHER).mayUse(0, HIGHER).mayUse(1, HIGHER).whatever();
+
+        client.repliesTo(2, 0, new RequestId(SELF, HIGHER, 1), Result.ok(Bytes.EMPTY));
+
+        assertThat(client.liars()).isEmpty();
+    }
+
+    @Test
+    void asManyInvocationsAreTakenBeforeTheSessionIsOpenAsAfterwards() {
+        ClientSteps client = ClientSteps.beforeItsSessionIsOpen();
+        int bound = 65 * ClientSteps.MAX_OUTSTANDING;
+        for (int ticket = 1; ticket < bound; ticket++) {
+            client.invokes(ticket, "a").whatever();
+        }
+
+        client.invokes(bound, "a").startsTimer(-bound, 10_000).nothingElse();
+        client.invokes(0, "a").fails(0, InvocationException.Reason.OVERLOADED).nothingElse();
     }
 }

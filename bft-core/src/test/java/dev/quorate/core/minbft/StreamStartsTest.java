@@ -10,6 +10,7 @@ import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinStarts;
@@ -204,5 +205,70 @@ class StreamStartsTest {
         Bytes state = starts.snapshot(FOUR);
         ClusterConfig next = config.followedBy(Renewal.of(config).encode(), EIGHT, Digest.sha256(Bytes.EMPTY));
         assertThat(in(next, state, FOUR).since(EIGHT)).isEmpty();
+    }
+
+    @Test
+    void aViewChangeAtTheStartIsNotBeforeIt() {
+        starts.execute(certificate(FOUR, at(21, 3, 20), at(20), at(20)));
+
+        assertThat(start()).isEqualTo(at(20));
+    }
+
+    @Test
+    void aCertificateWithTheSameStartDoesNotHideTheViewChangeBeforeIt() {
+        starts.execute(certificate(FOUR, at(20, 3, 12), at(20), at(20)));
+        starts.execute(certificate(EIGHT, at(20, 2, 11), at(20), at(20)));
+
+        assertThat(start()).isEqualTo(at(20, 3, 12));
+        assertThat(starts.since(EIGHT).orElseThrow().lastViews()).startsWith(new View(3), View.ZERO);
+        assertThat(starts.lastOrdered()).isEqualTo(EIGHT);
+    }
+
+    @Test
+    void theGainOfACertificateIsHowFarItMovesAStart() {
+        starts.execute(certificate(FOUR, 10, 10, 10));
+
+        assertThat(starts.gain(certificate(EIGHT, 25, 25, 25))).isEqualTo(15);
+        assertThat(starts.gain(certificate(SequenceNumber.ZERO, 25, 25, 25))).isZero();
+    }
+
+    @Test
+    void theLastCheckpointOfAnEpochNamesNoStreamAndMovesNone() {
+        starts.execute(Unsigned.handover(3).certificate());
+
+        assertThat(start()).isEqualTo(StreamPosition.FIRST);
+    }
+
+    @Test
+    void aStateHoldsNothingBeforeStartsWereOrdered() {
+        assertThat(starts.snapshot(FOUR)).isEqualTo(Bytes.EMPTY);
+        assertThat(in(config, Bytes.EMPTY, FOUR).since(FOUR)).isEqualTo(starts.since(FOUR));
+    }
+
+    @Test
+    void theStartsOfOlderStatesAreDiscardedAndThoseOfLaterOnesByARestore() {
+        for (int at = 4; at <= 12; at += 4) {
+            starts.execute(certificate(new SequenceNumber(at), at, at, at));
+            starts.snapshot(new SequenceNumber(at));
+        }
+
+        starts.at(EIGHT);
+        assertThat(startAt(starts, FOUR)).isEqualTo(at(8));
+
+        starts.restore(EIGHT, Bytes.EMPTY);
+        assertThat(startAt(starts, new SequenceNumber(12))).isEqualTo(at(1));
+    }
+
+    @Test
+    void withoutAStateOfItsEpochAReplicaExecutesAndWritesNoStarts() {
+        ClusterConfig next = config.followedBy(Renewal.of(config).encode(), FOUR, Digest.sha256(Bytes.EMPTY));
+        StreamStarts none = new StreamStarts(next, WEAK);
+
+        none.execute(certificate(EIGHT, 20, 20, 20));
+
+        assertThat(none.gain(certificate(EIGHT, 20, 20, 20))).isZero();
+        assertThat(none.lastOrdered()).isEqualTo(FOUR);
+        assertThat(none.snapshot(EIGHT)).isEqualTo(Bytes.EMPTY);
+        assertThat(none.since(EIGHT)).isEmpty();
     }
 }

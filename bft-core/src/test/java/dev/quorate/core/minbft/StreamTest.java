@@ -9,13 +9,18 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPast;
+import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.smr.Footprint;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,7 +77,9 @@ final class StreamTest extends History {
         "leave 1; begin 1; propose 1:1; leave 4; begin 4, propose 4:1",
         "leave 1; begin 1, propose 1:2",
         "vote 0:1; leave 3, leave 4",
-        "vote 0:1; vote 0:1, vote 0:2"
+        "vote 0:1; vote 0:1, vote 0:2",
+        "vote 0:8, vote 0:1",
+        "vote 0:9; leave 2, vote 2:1"
     })
     void counts(String before, String next) {
         for (String words : before.split("; ", -1)) {
@@ -94,6 +101,9 @@ final class StreamTest extends History {
         "leave 4, begin 1",
         "leave 1; begin 1; propose 1:1, propose 1:1",
         "leave 1; begin 1; propose 1:2, propose 1:1",
+        "vote 0:1; vote 0:8, vote 0:1",
+        "leave 1; propose 1:1, begin 1",
+        "leave 1, begin 4",
         "vote 0:1, past"
     })
     void doesNotCount(String before, String next) {
@@ -101,6 +111,53 @@ final class StreamTest extends History {
             assertThat(handle(words)).as(words).isTrue();
         }
         assertThat(handle(next)).isFalse();
+    }
+
+    @Test
+    void v5AVoteCountsOnlyForAProposalAfterTheNewViewThatItsViewAllows() {
+        handle("leave 2");
+        Verified<MinPrepare> proposal = prepare(2, 1, batch(1));
+        MinCommit vote = commit(1, proposal).message();
+        long counter = proposal.ui().place();
+        BiFunction<Batch, Long, Optional<Beginning>> beginning = (again, newView) ->
+                Optional.of(new Beginning(new View(2), SequenceNumber.ZERO, digests(again), newView));
+
+        assertThat(stream.counts(vote, beginning.apply(batch(1), counter - 1))).isTrue();
+        assertThat(stream.counts(vote, beginning.apply(batch(1), counter))).isFalse();
+        assertThat(stream.counts(vote, beginning.apply(batch(2), counter - 1))).isFalse();
+        assertThat(stream.counts(vote, Optional.empty())).isFalse();
+    }
+
+    @Test
+    void onlyAVoteInItsSendersViewThatIsNotSettledNeedsTheBeginning() {
+        handle("leave 2");
+        stream.sender.settle(new SequenceNumber(4));
+
+        assertThat(Arrays.stream(new String[] {"vote 2:5", "vote 2:4", "vote 3:5", "leave 3"})
+                        .map(words -> stream.sender.needsBeginning(say(words).message())))
+                .containsExactly(true, false, false, false);
+    }
+
+    @Test
+    void aPrimaryHasChosenOnlyWhatLiesInItsViewAboveTheBeginning() {
+        handle("leave 1");
+        stream.sender.note(say("propose 1:1").message(), 2, Optional.of(beginning(1, 0, batch(1))));
+
+        assertThat(List.of(prepare(1, 2, batch(1)), prepare(1, 1, batch(1)), prepare(4, 2, batch(1))))
+                .extracting(prepare -> stream.sender.hasChosen(prepare.message()))
+                .containsExactly(true, false, false);
+    }
+
+    @Test
+    void c5AReplicaResumesFromItsNewestMessageUnlessThatIsOfAnEarlierEpoch() {
+        stream.sender.settle(new SequenceNumber(8));
+
+        stream.sender.resume(say("propose 4:5").message(), 9);
+        stream.sender.resume(new MinPast(new ReplicaId(1), Bytes.EMPTY), 10);
+
+        assertThat(stream.sender.view()).isEqualTo(new View(4));
+        assertThat(stream.sender.proposed()).contains(new SequenceNumber(5));
+        assertThat(stream.sender.isSettled(say("propose 4:5").message())).isFalse();
     }
 
     // --- bounds
@@ -268,5 +325,54 @@ final class StreamTest extends History {
 
         handle("leave 7");
         assertThat(handle("begin 7")).isTrue();
+    }
+
+    @Test
+    void v4WhoBeginsInTheMiddleOfAViewBelievesNoNewViewOfIt() {
+        StreamPosition.Left left =
+                new StreamPosition.Left(new View(1), say("leave 1").ui());
+        stream.startFrom(new StreamPosition(2, Optional.of(left)), new SequenceNumber(4), View.ZERO);
+
+        assertThat(stream.sender.maySayNewView()).isFalse();
+        assertThat(stream.sender.isUseless(say("begin 1").message())).isTrue();
+    }
+
+    @Test
+    void u12AViewChangeThatDoesNotCountIsNotNamed() {
+        Verified<? extends ReplicaMessage> left = say("leave 2");
+        handle(left);
+        handle("leave 1");
+        StreamPosition behindBoth = new StreamPosition(3, Optional.of(new StreamPosition.Left(new View(2), left.ui())));
+        assertThat(stream.positionAfter(SequenceNumber.ZERO)).isEqualTo(behindBoth);
+
+        stream.startFrom(new StreamPosition(3, Optional.empty()), SequenceNumber.ZERO, View.ZERO);
+
+        assertThat(stream.positionAfter(SequenceNumber.ZERO)).isEqualTo(behindBoth);
+        assertThat(stream.sender.view())
+                .as("it has followed the stream up to there")
+                .isEqualTo(new View(2));
+    }
+
+    @Test
+    void whatWaitsBeforeTheStartIsDropped() {
+        Verified<? extends ReplicaMessage> any = say("leave 1");
+        LongStream.of(2, 3).forEach(counter -> stream.offer(counter, any));
+        assertThat(stream.offer(3, any)).isFalse();
+        assertThat(stream.hasGap()).isTrue();
+
+        stream.beginAt(3);
+
+        assertThat(stream.at(2)).isEmpty();
+        assertThat(stream.peek()).isPresent();
+        assertThat(stream.hasGap()).isFalse();
+    }
+
+    @Test
+    void onlyVotesThatCountAboveTheCheckpointGoIntoABeginning() {
+        List.of("vote 0:1", "vote 0:2", "vote 0:2", "vote 3:3").forEach(this::handle);
+
+        assertThat(stream.votesAfter(new SequenceNumber(1)))
+                .extracting(vote -> vote.prepare().sequenceNumber())
+                .containsExactly(new SequenceNumber(2));
     }
 }

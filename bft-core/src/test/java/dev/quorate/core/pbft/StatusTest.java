@@ -1,27 +1,42 @@
 package dev.quorate.core.pbft;
 
+import static dev.quorate.core.Unsigned.ROOT;
 import static dev.quorate.core.pbft.Steps.TICK;
 import static dev.quorate.core.pbft.Steps.backup;
 import static dev.quorate.core.pbft.Steps.batch;
+import static dev.quorate.core.pbft.Steps.checkpoint;
 import static dev.quorate.core.pbft.Steps.commit;
 import static dev.quorate.core.pbft.Steps.prePrepare;
 import static dev.quorate.core.pbft.Steps.prepare;
 import static dev.quorate.core.pbft.Steps.primary;
+import static dev.quorate.core.pbft.Steps.seq;
 import static dev.quorate.core.pbft.Steps.status;
+import static dev.quorate.core.pbft.ViewMessages.stable;
+import static dev.quorate.core.pbft.ViewMessages.wish;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchCommitted;
+import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Results;
+import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -194,6 +209,131 @@ class StatusTest {
 
         backup.executed(1, "").whatever();
         assertThat(broadcasts(backup, 2)).containsExactly("2 STATUS");
+    }
+
+    @Test
+    void aStatusSaysWhetherItsReplicaWaitsForAView() {
+        Steps backup = backup(2).after(wish(1, 1), wish(3, 1));
+
+        assertThat(backup.on(TICK).sent(Status.class))
+                .containsExactly(new Status(new ReplicaId(2), new View(1), true, seq(0), seq(0)));
+    }
+
+    @Test
+    void v8TheStatusesOfTwoPeersShowTheWayToTheirView() {
+        Steps backup = backup(2);
+
+        for (int peer : new int[] {1, 3}) {
+            backup.after(new Status(new ReplicaId(peer), new View(5), false, seq(0), seq(0)));
+        }
+
+        assertThat(backup.status().view()).isEqualTo(new View(5));
+    }
+
+    @Test
+    void v10VotesAreSentAgainOnlyWithinTheirView() {
+        Steps backup = backup(2);
+        backup.after(prePrepare(0, 1, batch())).afterTicks(1);
+        Status inTheNext = new Status(new ReplicaId(3), new View(1), true, seq(0), seq(0));
+        backup.on(inTheNext).nothingElse();
+
+        backup.after(wish(1, 1)).afterTicks(1);
+
+        assertThat(backup.on(inTheNext).sent(Prepare.class)).isEmpty();
+    }
+
+    @Test
+    void p7OnlyThePrimaryAndTheNextTwoReplicasSendTheProposal() {
+        Steps backup = backup(2).after(prePrepare(0, 1, batch())).afterTicks(1);
+        Steps primary = primary();
+        primary.on(primary.request(0, 1, "a")).whatever().afterTicks(1);
+
+        backup.on(status(3, 0, 0)).sends(3, prepare(2, 0, 1, batch())).nothingElse();
+        assertThat(primary.on(status(1, 0, 0)).sent(PrePrepare.class)).hasSize(1);
+    }
+
+    @Test
+    void ofWhatIsCommittedOnlyTheNextProposalIsSentAgainButAllVotes() {
+        Steps backup = backup(1);
+        backup.commits(1, batch()).whatever().commits(2, batch()).whatever();
+        backup.after(prePrepare(0, 3, batch())).afterTicks(1);
+
+        assertThat(backup.on(status(3, 0, 0)).sent(ReplicaMessage.class))
+                .containsExactly(
+                        prePrepare(0, 1, batch()),
+                        prepare(1, 0, 1, batch()),
+                        commit(1, 0, 1, batch()),
+                        prepare(1, 0, 2, batch()),
+                        commit(1, 0, 2, batch()),
+                        prePrepare(0, 3, batch()),
+                        prepare(1, 0, 3, batch()));
+    }
+
+    @Test
+    void t5AnAnswerHas64OpenPositionsAndCommittedOnesUpTo64Ahead() {
+        Steps backup = backup(1);
+        backup.commits(64, batch()).whatever().commits(65, batch()).whatever();
+        LongStream.rangeClosed(66, 130).forEach(at -> backup.after(prePrepare(0, at, batch())));
+
+        assertThat(backup.afterTicks(1).on(status(2, 0, 0)).sent(Prepare.class))
+                .extracting(vote -> vote.sequenceNumber().value())
+                .hasSize(65)
+                .startsWith(64L, 66L)
+                .endsWith(129L);
+    }
+
+    @Test
+    void t5ProposalsAreSentAgainOnlyWithinThePeersBudget() {
+        Limits limits = Limits.defaults()
+                .with(Limit.MAX_BATCH_BYTES, 1)
+                .with(Limit.MAX_BATCH_REQUESTS, 1)
+                .with(Limit.MAX_OPERATION_BYTES, 40_000)
+                .with(Limit.MAX_RESULT_BYTES, 1);
+        Steps backup = Steps.replica(1, limits);
+        Batch large = batch(backup.request(0, 1, "a".repeat(40_000)));
+        LongStream.rangeClosed(1, 11).forEach(at -> backup.after(prePrepare(0, at, large)));
+
+        assertThat(backup.afterTicks(1).on(status(3, 0, 0)).sent(PrePrepare.class))
+                .hasSize(10);
+    }
+
+    @Test
+    void t1APeerIsToldWhatIsCommittedThoughItCannotBeExecutedYet() {
+        Steps backup = backup(1);
+        backup.commits(2, batch()).nothingElse().after(prePrepare(0, 3, batch()), prepare(2, 0, 4, batch()));
+
+        backup.on(new FetchCommitted(new ReplicaId(3), seq(1)))
+                .sends(3, new Committed(new ReplicaId(1), seq(2), List.of(batch().digest())))
+                .nothingElse();
+        assertThat(backup.status().ordered()).isEqualTo(seq(3));
+        assertThat(backup.status().logEntries()).isEqualTo(3);
+    }
+
+    @Test
+    void aMessageThatNoReplicaExpectsIsRejected() {
+        backup(1)
+                .on(new Results(new ReplicaId(2), seq(1), batch().digest()))
+                .rejects(RejectionReason.UNEXPECTED)
+                .nothingElse();
+    }
+
+    @Test
+    void g4APeerBelowTheStableCheckpointGetsItsProofAndTheLaterVotes() {
+        Steps backup = Steps.replica(2, Steps.SMALL).after(stable(0, 4, ROOT), checkpoint(2, 8, ROOT));
+
+        backup.on(status(3, 0, 0))
+                .sends(3, stable(2, 4, ROOT))
+                .sends(3, checkpoint(2, 8, ROOT))
+                .nothingElse();
+        backup.on(status(1, 4, 0)).sends(1, checkpoint(2, 8, ROOT)).nothingElse();
+        assertThat(backup.afterTicks(1).on(status(3, 0, 0)).step().recipients()).containsExactly(3, 3);
+    }
+
+    @Test
+    void aReplicaBelowTheStableCheckpointSaysWhereItIs() {
+        Steps backup = Steps.replica(2, Steps.SMALL).after(stable(0, 4, ROOT));
+
+        assertThat(backup.on(TICK).sent(Status.class)).containsExactly(status(2, 4, 0));
     }
 
     /** What a replica broadcasts at the next ticks. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -81,5 +82,33 @@ class QuorumTest {
             assertThat(votes.count(value)).isEqualTo((int) expected);
             assertThat(votes.votes(value)).hasSize((int) expected);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PBFT, 4, 3", "PBFT, 6, 4", "PBFT, 7, 5", "MINBFT, 3, 3", "MINBFT, 4, 3", "MINBFT, 5, 5", "MINBFT, 6, 5"
+    })
+    void aFastReadNeedsSoManyReplicas(Protocol protocol, int n, int replicas) {
+        assertThat(QuorumSystem.of(protocol, n).fastRead()).isEqualTo(replicas);
+    }
+
+    @Test
+    void aFastReadMeetsEveryOtherOneHoweverLargeACertificateIs() {
+        assertThat(new QuorumSystem(7, 2, 7, 3).fastRead()).isEqualTo(5);
+    }
+
+    @Test
+    void votesAreCountedByValueAndListedByVoter() {
+        VoteCollector<String, String> votes = new VoteCollector<>();
+
+        assertThat(votes.add(new ReplicaId(2), "a", "of 2")).isEqualTo(VoteCollector.Outcome.COUNTED);
+        assertThat(votes.add(new ReplicaId(2), "a", "again")).isEqualTo(VoteCollector.Outcome.DUPLICATE);
+        assertThat(votes.add(new ReplicaId(2), "b", "other")).isEqualTo(VoteCollector.Outcome.CONFLICTING);
+        votes.add(new ReplicaId(1), "b", "of 1");
+        votes.add(new ReplicaId(0), "a", "of 0");
+
+        assertThat(votes.count("a")).isEqualTo(2);
+        assertThat(votes.votes("a")).containsExactly("of 0", "of 2");
+        assertThat(votes.voteOf(new ReplicaId(2))).isEqualTo("of 2");
+        assertThat(votes.voteOf(new ReplicaId(3))).isNull();
     }
 }

@@ -1,0 +1,184 @@
+package dev.quorate.core.minbft;
+
+import static dev.quorate.core.RejectionReason.QUOTA_EXCEEDED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.View;
+import dev.quorate.core.message.FetchLog;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.MinCommit;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStatus;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Verified;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Whom replica 2 asks for missing messages of a stream, and what it gives to those who ask. */
+final class FetchLogTest extends Solo {
+    private Verified<MinStatus> has(int peer, long ofStream0) {
+        List<Long> handled = new ArrayList<>(Collections.nCopies(cluster.first.n(), 0L));
+        handled.set(0, ofStream0);
+        return seal(new MinStatus(id(peer), View.ZERO, false, seq(0), seq(0), handled));
+    }
+
+    /** As "peer:stream:counter". */
+    private static List<String> asked(Step step) {
+        return step.of(Effect.Send.class).stream()
+                .filter(send -> send.message().message() instanceof FetchLog)
+                .map(send -> {
+                    FetchLog fetch = (FetchLog) send.message().message();
+                    return send.to().value() + ":" + fetch.of().value() + ":" + fetch.from();
+                })
+                .toList();
+    }
+
+    private Step isAskedFor(int stream, long from) {
+        return on(seal(new FetchLog(id(1), id(stream), from)));
+    }
+
+    @Test
+    void u1AGapIsAskedOfOnePeerAtATimeAndEverMoreRarely() {
+        start(2, 5);
+        prepare(0, 1, batch(1));
+        on(prepare(0, 2, batch(2)));
+
+        assertThat(asked(ticks(8))).containsExactly("4:0:1", "0:0:1", "1:0:1", "3:0:1");
+    }
+
+    @Test
+    void aStreamThatHasMovedInTheLastIntervalIsNotAskedFor() {
+        start(2, 5);
+        ticks(1);
+        on(prepare(0, 1, batch(1)));
+        prepare(0, 2, batch(2));
+        on(prepare(0, 3, batch(3)));
+
+        assertThat(asked(on(has(1, 3)))).isEmpty();
+        assertThat(asked(ticks(1))).isEmpty();
+        assertThat(asked(ticks(1))).hasSize(1);
+    }
+
+    @Test
+    void whatPeersClaimToHaveIsAskedOfThreeOfThemInAnInterval() {
+        start(2, 5);
+        on(prepare(0, 1, batch(1)));
+        assertThat(asked(on(has(0, 2)))).isEmpty();
+        ticks(1);
+
+        assertThat(asked(on(has(0, 1), has(0, 2), has(0, 2), has(1, 2), has(3, 9), has(4, 2))))
+                .containsExactly("0:0:2", "1:0:2", "3:0:2");
+        ticks(1);
+        assertThat(asked(on(has(4, 2)))).containsExactly("4:0:2");
+    }
+
+    @Test
+    void aReplicaThatLacksTheStableStateAsksForNoStream() {
+        start(2, 3);
+        prepare(0, 5, batch(1));
+        on(stableAt(4), prepare(0, 6, batch(2)));
+
+        assertThat(asked(ticks(2))).isEmpty();
+        assertThat(asked(on(has(0, 2)))).isEmpty();
+    }
+
+    @Test
+    void aVoteWhoseViewHasNoKnownBeginningIsAskedForAgain() {
+        start(2, 3);
+        wish(1, 0, 1);
+        on(viewChange(1, 1), newView(1, 0, 0, 1), prepare(1, 1, batch(1)));
+
+        assertThat(asked(ticks(1))).containsExactly("1:1:3");
+    }
+
+    @Test
+    void aNewPrimaryAsksSeveralPeersForABatchUntilItHasIt() {
+        start(2, 5);
+        prepare(0, 1, batch(1));
+        Verified<MinPrepare> withheld = prepare(0, 2, batch(2));
+        wish(2, 0, 3, 4);
+        on(commit(1, withheld), viewChange(1, 2));
+        assertThat(asked(ticks(1))).containsExactly("4:0:2", "0:0:2", "1:0:2");
+
+        on(withheld);
+
+        assertThat(asked(ticks(1))).noneMatch(fetch -> fetch.endsWith(":2"));
+    }
+
+    @Test
+    void aStatusCountsTheNextMessageEvenIfItWaits() {
+        start(2, 3);
+        on(prepare(0, 1, batch(1)), prepare(0, 9, batch(2)));
+
+        assertThat(on(new Event.PeerConnected(id(1))).sent(MinStatus.class))
+                .containsExactly(new MinStatus(id(2), View.ZERO, false, seq(0), seq(0), List.of(2L, 0L, 1L)));
+        assertThat(isAskedFor(0, 1).sent(MinPrepare.class)).hasSize(2);
+        assertThat(isAskedFor(0, 2).sent(MinPrepare.class)).hasSize(1);
+        assertThat(isAskedFor(0, 3).effects()).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatHearsOfAnotherFurtherOnSaysWhereItIs() {
+        start(2, 3);
+        assertThat(ticks(1).sent(MinStatus.class)).isEmpty();
+
+        on(seal(new MinStatus(id(0), View.ZERO, false, seq(0), seq(3), List.of(0L, 0L, 0L))));
+
+        assertThat(ticks(1).sent(MinStatus.class)).hasSize(1);
+    }
+
+    @Test
+    void v8TheBeginningOfAViewPrecedesItsMessagesOnce() {
+        start(2, 3);
+        on(viewChange(1, 1), newView(1, 0, 0, 1), begun(beginning(1, 0), 0, 1), prepare(1, 1, batch(1)));
+
+        assertThat(isAskedFor(1, 1).sent(Message.class))
+                .extracting(Message::type)
+                .containsExactly(
+                        MessageType.MIN_BEGIN,
+                        MessageType.MIN_VIEW_CHANGE,
+                        MessageType.MIN_NEW_VIEW,
+                        MessageType.MIN_PREPARE);
+    }
+
+    @Test
+    void t5APeerGets512MessagesInAnInterval() {
+        start(2, 3);
+        IntStream.rangeClosed(1, 8).forEach(at -> on(prepare(0, at, Batches.nullBatch())));
+        IntStream.range(0, 64)
+                .forEach(i -> assertThat(isAskedFor(0, 1).recipients()).hasSize(8));
+
+        assertThat(isAskedFor(0, 1).effects()).singleElement().isInstanceOf(Effect.Report.class);
+        ticks(1);
+        assertThat(isAskedFor(0, 1).recipients()).hasSize(8);
+    }
+
+    @Test
+    void t5APeerGetsAboutOneFrameOfBytesInAnInterval() {
+        start(2, 3);
+        Verified<MinPrepare> large = prepare(0, 1, batch(1, Cluster.START, 50_000));
+        on(large);
+        int fit = cluster.first.limits().maxBatchMessageBytes() / large.frame().length() + 1;
+        IntStream.range(0, fit)
+                .forEach(i -> assertThat(isAskedFor(0, 1).recipients()).hasSize(1));
+
+        assertThat(isAskedFor(0, 1).rejections()).containsExactly(QUOTA_EXCEEDED);
+    }
+
+    @Test
+    void u4ItsOwnMessageThatItsUsigHasNotCertifiedStopsIt() {
+        start(2, 3);
+        on(prepare(0, 1, batch(1)));
+        assertThat(on(last(MinCommit.class)).of(Effect.Halt.class)).isEmpty();
+        viewChange(2, 1);
+
+        assertThat(on(viewChange(2, 2)).of(Effect.Halt.class)).hasSize(1);
+    }
+}
