@@ -6,8 +6,8 @@ import dev.quorate.core.View;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.SimClient;
@@ -152,7 +152,7 @@ final class Run {
                 return false;
             }
             if (world.scheduler().executed() > MAX_STEPS) {
-                world.violated(new Violation("bounded-work", "more than " + MAX_STEPS + " steps in one run"));
+                world.violated(Invariant.BOUNDED_WORK.violated("more than " + MAX_STEPS + " steps in one run"));
             }
         }
         return true;
@@ -239,7 +239,7 @@ final class Run {
         if (excuse.isPresent()) {
             world.coverage().count("liveness not demanded: " + excuse.get());
         } else {
-            world.violated(new Violation("liveness", what.get()));
+            world.violated(Invariant.LIVENESS.violated(what.get()));
         }
     }
 

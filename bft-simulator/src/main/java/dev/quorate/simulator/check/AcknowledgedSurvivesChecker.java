@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Invariant 5: nothing acknowledged is lost. What completed at a correct client has been executed by a correct replica,
+ * Nothing acknowledged is lost. What completed at a correct client has been executed by a correct replica,
  * is executed in the same position by every correct replica that gets that far, also after restarts, and at the end of
  * the run at least one correct replica has got that far.
  *

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Invariant 1: no two correct replicas execute different batches at one sequence number, and neither does one replica
+ * No two correct replicas execute different batches at one sequence number, and neither does one replica
  * before and after a restart.
  *
  * <p>A position that a replica leaves out without installing a checkpoint counts as an empty batch there, whether or

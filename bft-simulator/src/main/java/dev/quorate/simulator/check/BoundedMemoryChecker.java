@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Invariant 6: a replica's memory stays within the bounds that its configuration states, whatever faulty parties send. */
+/** A replica's memory stays within the bounds that its configuration states, whatever faulty parties send. */
 public final class BoundedMemoryChecker implements Checker {
     private final MemoryBounds first;
     /** Those of replicas that have been in another epoch. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Invariant 3: correct replicas that executed the same prefix have the same checkpoint root. That the prefix is the
+ * Correct replicas that executed the same prefix have the same checkpoint root. That the prefix is the
  * same is {@link AgreementChecker}'s.
  */
 public final class CheckpointRootsChecker implements Checker {

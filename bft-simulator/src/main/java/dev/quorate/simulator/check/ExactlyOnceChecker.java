@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The second half of invariant 2: requests execute exactly once, in the order of their session, whose first number is
+ * Requests execute exactly once, in the order of their session, whose first number is
  * 1. The replicas see to that for faulty clients' requests too.
  *
  * <p>A replica starts over when it restarts, so what counts is the position: no request has two, and no replica

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Invariant 4: the correct clients' histories are linearizable.
+ * The correct clients' histories are linearizable.
  *
  * <p>An invocation that was given up, or whose outcome the replicas do not know any more, may have taken effect at any
  * time since, or never. A client may have several invocations under way. Give workloads few values and few keys: a

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Invariant 4 for any service: the order in which the correct replicas executed the operations explains what the correct clients
+ * The order in which the correct replicas executed the operations explains what the correct clients
  * were told, and keeps real time. See {@link Replay}.
  */
 public final class ReplayChecker implements Checker {

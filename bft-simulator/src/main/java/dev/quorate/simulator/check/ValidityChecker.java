@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The first half of invariant 2: every request that is executed in a correct client's name was sent by it, unaltered.
+ * Every request that is executed in a correct client's name was sent by it, unaltered.
  *
  * <p>What faulty clients sent is unknown here, so the operations of a batch that holds one of their requests are not
  * compared; that they are the same everywhere is {@link AgreementChecker}'s.

@@ -19,8 +19,8 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.situation.Situation;
@@ -159,7 +159,7 @@ public final class ClientDriver {
         try {
             wanted = core.protocol().handle(event);
         } catch (RuntimeException e) {
-            world.violated(new Violation("survives-input", client + " throws " + e + " when it handles " + event));
+            world.violated(Invariant.SURVIVES_INPUT.violated(client + " throws " + e + " when it handles " + event));
             return;
         }
         world.show(new Observation.ClientHandled(world.now(), client, session, config, event, wanted));

@@ -17,8 +17,8 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.disk.PowerFailure;
 import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.simulator.kernel.Randomness;
@@ -217,7 +217,7 @@ public final class SimReplica implements SimNetwork.Node {
         disk.kill();
         boolean diskFailed = cause instanceof StoreException store && store.reason() == StoreException.Reason.FAILED;
         if (watched && !mayForget && !diskFailed) {
-            world.violated(new Violation("restarts", id + " cannot start: " + cause.getMessage()));
+            world.violated(Invariant.RESTARTS.violated(id + " cannot start: " + cause.getMessage()));
         }
     }
 
@@ -229,8 +229,8 @@ public final class SimReplica implements SimNetwork.Node {
             mayForget = true;
         }
         if (watched && first.amnesic() && !mayForget) {
-            world.violated(new Violation(
-                    "memory", id + " finds that its store has lost something, though nothing was done to its disk"));
+            world.violated(Invariant.MEMORY.violated(
+                    id + " finds that its store has lost something, though nothing was done to its disk"));
         }
         lived = true;
     }
