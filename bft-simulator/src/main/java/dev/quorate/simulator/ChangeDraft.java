@@ -12,13 +12,27 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.PlannedChange;
+import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.World;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
 /** Makes the next configuration of the one in force and a planned change. */
 final class ChangeDraft {
+    /** Not the limits of operations, results and predictions, nor the timeout of clients: checkers rely on their first values. */
+    private static final Map<Limit, List<Integer>> RARER_LIMITS = new EnumMap<>(Map.of(
+            Limit.MAX_BATCH_REQUESTS, List.of(1, 3, 64),
+            Limit.MAX_BATCH_BYTES, List.of(1, 1_000, 2 << 20),
+            Limit.WHOLE_REPLY_BYTES, List.of(0, 1_024, 1 << 20),
+            Limit.WINDOW_BYTES, List.of(1 << 20, 64 << 20),
+            Limit.HISTORY_BYTES, List.of(0, 4_000, 64 << 20),
+            Limit.STATUS_INTERVAL, List.of(20, 50, 100),
+            Limit.IDLE_STATUS_INTERVAL, List.of(100, 1_000),
+            Limit.VIEW_TIMEOUT, List.of(100, 300, 1_000),
+            Limit.CLIENT_RETRY, List.of(50, 500)));
+
     private final World world;
     private final Keyring keyring;
     private final ClusterConfig inForce;
@@ -134,6 +148,14 @@ final class ChangeDraft {
                 .limit(Limit.PIPELINE_DEPTH, 1 + value % 7)
                 .limit(Limit.SESSIONS_PER_CLIENT, 1 + value % 4)
                 .limit(Limit.REQUESTS_PER_SESSION, 1 + value % 8);
+        if (planned.rarerLimits()) {
+            Randomness random = world.seed().stream("rarer limits", value);
+            RARER_LIMITS.forEach((limit, values) -> {
+                if (random.chance(0.4)) {
+                    change.limit(limit, random.pick(values));
+                }
+            });
+        }
     }
 
     private void useSpare() {

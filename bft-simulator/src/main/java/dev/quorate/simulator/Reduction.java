@@ -91,7 +91,8 @@ public record Reduction(
                 plan.concurrentSessions(),
                 plan.pipeline(),
                 plan.maxThinkNanos(),
-                plan.abandonment());
+                plan.abandonment(),
+                plan.callsAtEpochEnds());
     }
 
     /** A faulty replica stays one of the faulty, even if it does nothing wrong any more. */

@@ -8,6 +8,7 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.SimClient;
@@ -36,6 +37,8 @@ final class Run {
     private static final long MAX_STEPS = 5_000_000;
 
     private static final int OPERATIONS_IN_LAST_ROUND = 5;
+    /** So many of the runs without strategies end with an idle cluster. */
+    private static final double SHARE_LEFT_IDLE = 0.25;
 
     private final World world;
     private final RunPlan plan;
@@ -60,20 +63,35 @@ final class Run {
         world.network().setConditions(plan.conditions());
         plan.faults().forEach(injector::schedule);
         cluster.start();
-        runUntil(plan.faultPhaseNanos(), () -> false);
+        runUntil(plan.faultPhaseNanos());
         heal();
         long patience = excuse().isPresent() ? EXCUSED_NANOS : patience();
         boolean served = clientsAreServed(patience) || (cluster.dismissStrandedClients() && clientsAreServed(patience));
         injector.disarm();
         if (!served) {
             complain(this::unfinished);
+        } else if (plan.hasStrategies() && !withstandsStrategies(patience)) {
+            complain(this::unfinished);
         } else if (!replicasCatchUp() && !(cluster.restartStranded() && replicasCatchUp())) {
             complain(this::uneven);
         } else if (!convalescentsRecover()) {
             complain(this::unrecovered);
+        } else if (plan.hasStrategies() || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
+            cluster.stopLiars();
+            new Quiet(world, cluster).run(this::runUntil).ifPresent(this::complain);
         }
         sampleAll();
         world.finish();
+    }
+
+    /**
+     * Returns whether the last calls finish. The liars stop before that: one that keeps ending epochs may keep a replica behind for
+     * as long as that is not needed (docs/epochs.md).
+     */
+    private boolean withstandsStrategies(long patience) {
+        new SustainedLoad(world, cluster, patience).run(this::runUntil).ifPresent(this::complain);
+        cluster.stopLiars();
+        return clientsFinish(patience);
     }
 
     /** The time starts again if the operator has made another change meanwhile: a replica may have joined just now. */
@@ -140,6 +158,10 @@ final class Run {
             startLastRound(1);
         }
         return false;
+    }
+
+    private void runUntil(long deadlineNanos) {
+        runUntil(deadlineNanos, () -> false);
     }
 
     /** Whether {@code condition} came true before {@code deadlineNanos}; a violation ends it, too. */
@@ -235,11 +257,15 @@ final class Run {
     }
 
     private void complain(Supplier<String> what) {
+        complain(Invariant.LIVENESS.violated(what.get()));
+    }
+
+    private void complain(Violation violation) {
         Optional<String> excuse = exceededModel().or(this::excuse);
         if (excuse.isPresent()) {
             world.coverage().count("liveness not demanded: " + excuse.get());
         } else {
-            world.violated(Invariant.LIVENESS.violated(what.get()));
+            world.violated(violation);
         }
     }
 

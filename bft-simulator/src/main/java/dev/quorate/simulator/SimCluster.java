@@ -32,7 +32,7 @@ import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +44,8 @@ import java.util.function.Predicate;
 final class SimCluster implements Operator.Machines {
     private static final long BYZANTINE_PERIOD = 50_000_000;
     private static final long TWINS_PERIOD = 500_000_000;
+    /** A faulty replica goes on lying in so many of its last epochs. */
+    private static final int EPOCHS_WITH_LIES = 16;
 
     private final World world;
     private final Keyring keyring;
@@ -301,7 +303,7 @@ final class SimCluster implements Operator.Machines {
         if (plan.hasLargeRequests()) {
             behaviours.add(new ProposeMuch());
         }
-        Function<ClusterConfig, Outbox> outboxes = config -> new ByzantineOutbox(
+        Function<ClusterConfig, ByzantineOutbox> outboxes = config -> new ByzantineOutbox(
                 world.scheduler(),
                 world.network(),
                 new Adversary(
@@ -313,11 +315,18 @@ final class SimCluster implements Operator.Machines {
                         random),
                 behaviours,
                 () -> replicas.get(id).isUp() && !replicas.get(id).isPaused(),
-                BYZANTINE_PERIOD);
-        Map<Epoch, Outbox> made = new HashMap<>();
-        made.put(
-                world.members().config().epoch(), outboxes.apply(world.members().config()));
-        return config -> made.computeIfAbsent(config.epoch(), epoch -> outboxes.apply(config));
+                BYZANTINE_PERIOD,
+                !plan.hasStrategies());
+        Map<Epoch, ByzantineOutbox> made = new LinkedHashMap<>();
+        Function<ClusterConfig, Outbox> inEpoch = config -> {
+            made.computeIfAbsent(config.epoch(), epoch -> outboxes.apply(config));
+            if (made.size() > EPOCHS_WITH_LIES) {
+                made.remove(made.keySet().iterator().next()).retire();
+            }
+            return made.get(config.epoch());
+        };
+        inEpoch.apply(world.members().config());
+        return inEpoch;
     }
 
     private void addTwins(ReplicaId id) {
@@ -353,6 +362,9 @@ final class SimCluster implements Operator.Machines {
                 loot,
                 victim,
                 BYZANTINE_PERIOD);
+        if (plan.hasStrategies()) {
+            client.adoptStrategy();
+        }
         byzantineClients.add(client);
         world.network().attach(new Peer.OfClient(id), client);
     }
@@ -383,6 +395,19 @@ final class SimCluster implements Operator.Machines {
             if (!other.equals(started)) {
                 world.network().reconnect(started, other);
             }
+        }
+    }
+
+    /** Stops the faulty clients, and the faulty replicas that do wrong on purpose. */
+    void stopLiars() {
+        List<Peer> liars = new ArrayList<>();
+        plan.faulty().stream()
+                .filter(replica -> replica.nature().lies())
+                .forEach(replica -> liars.add(new Peer.OfReplica(replica.id())));
+        byzantineClients.forEach(ByzantineClient::stop);
+        for (Peer liar : liars) {
+            replica(liar).ifPresent(SimReplica::crash);
+            everybody.forEach(other -> world.network().cut(liar, other));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.simulator.check.CallOrderChecker;
 import dev.quorate.simulator.check.Checker;
 import dev.quorate.simulator.check.Invariants;
 import dev.quorate.simulator.check.LinearizabilityChecker;
@@ -18,6 +19,7 @@ import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.fault.Hardships;
 import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.fault.Strategies;
 import dev.quorate.simulator.fault.Swarm;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.kernel.Seed;
@@ -159,8 +161,8 @@ public final class Simulation {
     }
 
     /**
-     * Leaves out the hardships: unusual limits, a network that stays slow or broken, faults of the service, and faults at
-     * protocol events. The rest of each seed's plan stays the same.
+     * Leaves out the hardships: unusual limits, a network that stays slow or broken, faults of the service, faults at
+     * protocol events, and strategies. The rest of each seed's plan stays the same.
      */
     public Simulation mild() {
         this.mild = true;
@@ -200,7 +202,8 @@ public final class Simulation {
     /** The plan of the run of a seed. */
     public RunPlan plan(long seed) {
         RunPlan plan = Swarm.plan(new Seed(seed), protocol, signatureScheme, replicas, manyChanges);
-        return reduction.apply(mild ? plan : Hardships.add(new Seed(seed), plan, isCommand));
+        return reduction.apply(
+                mild ? plan : Hardships.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand));
     }
 
     /** Runs one seed. */
@@ -283,6 +286,7 @@ public final class Simulation {
             correct.add(new ClientId(i));
         }
         List<Checker> checkers = new ArrayList<>(Invariants.of(world.members().config(), correct));
+        checkers.add(new CallOrderChecker(operation -> plan.fastReads() && reads.test(operation)));
         checkers.add(new ReplayChecker(() -> faultless(plan), plan.limits(), words));
         if (keys.isPresent() && (plan.byzantineClients() + plan.newClients() == 0 || faultyOperations.isPresent())) {
             checkers.add(new LinearizabilityChecker<>(

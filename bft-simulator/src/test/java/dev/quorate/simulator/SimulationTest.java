@@ -168,7 +168,9 @@ final class SimulationTest {
             assertThat(all.of("fault: " + kind.words())).as(kind.words()).isPositive();
         }
         for (ByzantineKind kind : ByzantineKind.values()) {
-            assertThat(all.of("byzantine replica: " + kind)).as("%s", kind).isPositive();
+            if (!kind.isStrategy()) { // These are too rare for so few seeds: see StrategiesTest.
+                assertThat(all.of("byzantine replica: " + kind)).as("%s", kind).isPositive();
+            }
         }
         assertThat(all.of("byzantine replica: TWINS")).isPositive();
         assertThat(all.of("notice: CheckpointStable")).isPositive();

@@ -4,7 +4,10 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
@@ -15,6 +18,7 @@ import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Places;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +31,7 @@ public final class Adversary {
     private final ReplicaId self;
     private final Identity identity;
     private final Sealer sealer;
+    private final SimulatedUsigs usigs;
     private final List<Usig> former;
     private final Loot loot;
     private final Randomness random;
@@ -45,19 +50,21 @@ public final class Adversary {
             SimulatedUsigs usigs,
             Loot loot,
             Randomness random) {
-        this(config, self, identity, usigs.of(self), usigs.formerOf(self), loot, random);
+        this(config, self, identity, usigs, usigs.of(self), usigs.formerOf(self), loot, random);
     }
 
     private Adversary(
             ClusterConfig config,
             ReplicaId self,
             Identity identity,
+            SimulatedUsigs usigs,
             Usig usig,
             List<Usig> former,
             Loot loot,
             Randomness random) {
         this.config = config;
         this.self = self;
+        this.usigs = usigs;
         this.former = former;
         this.loot = loot;
         this.random = random;
@@ -88,9 +95,35 @@ public final class Adversary {
     /** The same one with a USIG that it had before it rejoined; empty if it never did. */
     Optional<Adversary> before() {
         while (before.size() < former.size()) {
-            before.add(new Adversary(config, self, identity, former.get(before.size()), List.of(), loot, random));
+            before.add(
+                    new Adversary(config, self, identity, usigs, former.get(before.size()), List.of(), loot, random));
         }
         return before.isEmpty() ? Optional.empty() : Optional.of(random.pick(before));
+    }
+
+    /** Whether a message has a UI of this replica. */
+    boolean hasCertified(Verified<? extends Message> message) {
+        return message.message().type().proof() == MessageType.Proof.UI
+                && ((ReplicaMessage) message.message()).replica().equals(self);
+    }
+
+    /** The next generation of its USIG; empty in PBFT. */
+    Optional<UsigIdentity> nextUsig() {
+        return usigIn(config)
+                .map(now -> new UsigIdentity(now.provider(), now.epoch() + 1, now.key(), now.attestation()));
+    }
+
+    /** Begins the generation of its USIG that the next configuration names, unless that has begun. */
+    void renewUsigFor(ClusterConfig next) {
+        usigIn(next)
+                .filter(named -> named.epoch() > usigs.of(self).identity().epoch())
+                .ifPresent(named -> usigs.renew(self, named.epoch()));
+    }
+
+    private Optional<UsigIdentity> usigIn(ClusterConfig some) {
+        return new Places(some)
+                .memberAt(new Peer.OfReplica(self))
+                .flatMap(member -> some.usig().map(all -> all.identity(((Peer.OfReplica) member).id())));
     }
 
     /** All other replicas. */

@@ -19,6 +19,11 @@ public interface Behaviour {
         return List.of();
     }
 
+    /** What the replica's own protocol gets instead of a valid message that arrived: itself, nothing, or more. */
+    default List<Verified<? extends Message>> hear(Verified<? extends Message> message, Adversary adversary) {
+        return List.of(message);
+    }
+
     /** What is sent out of the blue; asked for now and then. */
     default List<Outgoing> idle(Adversary adversary) {
         return List.of();

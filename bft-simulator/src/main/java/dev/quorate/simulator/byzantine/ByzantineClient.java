@@ -1,19 +1,29 @@
 package dev.quorate.simulator.byzantine;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.runtime.Handovers;
+import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A faulty client: says different things to different replicas under one number, signs wrongly, jumps in its numbers and
@@ -26,7 +36,7 @@ public final class ByzantineClient implements SimNetwork.Node {
     private final ClientId id;
     private final OperationGenerator generator;
     private final Randomness random;
-    private final Sealer sealer;
+    private Sealer sealer;
     private final Sealer wrongKey;
     private final Sealer forger;
     private final HalfBelieved halfBelieved;
@@ -35,6 +45,14 @@ public final class ByzantineClient implements SimNetwork.Node {
     private final long maxPauseNanos;
     private long session = 1;
     private long number = 1;
+    private boolean isStopped;
+    private Optional<ClientStrategy> strategy = Optional.empty();
+    /** The request that it keeps asking for; null at first. */
+    private Verified<Request> repeated;
+
+    // Of the epoch that it knows; null without a strategy.
+    private ClusterConfig config;
+    private MessageValidator validator;
 
     /**
      * A faulty client.
@@ -72,15 +90,53 @@ public final class ByzantineClient implements SimNetwork.Node {
         this.random = world.seed().stream("byzantine client", id.value());
     }
 
-    /** Begins, and never ends. */
+    /** From now on it follows a strategy most of the time. */
+    public void adoptStrategy() {
+        strategy = Optional.of(random.pick(List.of(ClientStrategy.values())));
+        world.coverage().count("byzantine client: " + strategy.get());
+        enter(world.members().config());
+    }
+
+    /** Begins, and goes on until it is stopped. */
     public void start() {
         world.scheduler().after(random.between(maxPauseNanos / 2, maxPauseNanos), () -> {
-            act();
-            start();
+            if (!isStopped) {
+                act();
+                start();
+            }
         });
     }
 
+    public void stop() {
+        isStopped = true;
+    }
+
+    private void follow(ClientStrategy lasting) {
+        switch (lasting) {
+            case LEAVES_GAPS -> {
+                session++;
+                number = 2;
+                toAll(request(number++));
+            }
+            case OPENS_SESSIONS -> openSession();
+            case ASKS_SOME -> {
+                Bytes frame = request(number++).frame();
+                IntStream.range(0, world.members().config().n())
+                        .filter(replica -> random.chance(0.5))
+                        .forEach(replica -> send(frame, replica));
+            }
+            case KEEPS_ASKING -> {
+                repeated = repeated == null ? request(number++) : repeated;
+                toAll(repeated);
+            }
+        }
+    }
+
     private void act() {
+        if (strategy.isPresent() && random.chance(0.9)) {
+            follow(strategy.get());
+            return;
+        }
         switch (random.below(9)) {
             case 0, 1 -> differentPayloads();
             case 2 -> toAll(request(number++));
@@ -166,7 +222,31 @@ public final class ByzantineClient implements SimNetwork.Node {
 
     @Override
     public void receive(Packet packet, long sentAtNanos) {
-        // It does not care for answers.
+        // It does not care for answers, but a strategy has to outlast epochs.
+        if (strategy.isPresent()) {
+            new Places(config)
+                    .memberAt(packet.from())
+                    .map(sender -> validator.validate(packet.frame(), sender))
+                    .ifPresent(this::followHandover);
+        }
+    }
+
+    private void followHandover(Validation validation) {
+        if (validation instanceof Validation.Accepted accepted
+                && accepted.message().message() instanceof Handover end) {
+            enter(Handovers.next(config, end));
+        }
+    }
+
+    /** It knows only its first key, and stays behind if that is replaced. */
+    private void enter(ClusterConfig next) {
+        if (next.clients().containsAll(world.members().config().clients())) {
+            ClientCore core = ClientCore.create(next, world.members().clients().get(id.value()), session);
+            config = next;
+            validator = core.validator();
+            sealer = core.sealer();
+            repeated = repeated == null ? null : sealer.seal(repeated.message());
+        }
     }
 
     @Override

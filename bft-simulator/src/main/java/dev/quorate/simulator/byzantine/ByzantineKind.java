@@ -38,7 +38,28 @@ public enum ByzantineKind {
     PINS_STREAMS,
     INVENTS_EPOCHS,
     /** Rejoins without having forgotten anything, and goes on with its old USIG, too. */
-    USES_OLD_USIG;
+    USES_OLD_USIG,
+    /** These are {@linkplain #isStrategy strategies}. */
+    REJOINS,
+    REJOINS_TO_LEAD,
+    CENSORS,
+    HELPS_NOBODY,
+    /** These are strategies for MinBFT only. */
+    KEEPS_ALL_STARTS,
+    KEEPS_ANOTHER_START,
+    KEEPS_OWN_START,
+    PADS_STREAM,
+    FILLS_QUOTA,
+    LEAVES_GAP;
+
+    /** Whether it is a strategy: it avoids what would give the replica away, and does harm only over many windows. */
+    public boolean isStrategy() {
+        return switch (this) {
+            case REJOINS, REJOINS_TO_LEAD, CENSORS, HELPS_NOBODY -> true;
+            case KEEPS_ALL_STARTS, KEEPS_ANOTHER_START, KEEPS_OWN_START, PADS_STREAM, FILLS_QUOTA, LEAVES_GAP -> true;
+            default -> false;
+        };
+    }
 
     /**
      * The same in a protocol: itself; or, where its lies are about messages that there are not, that which does as much
@@ -92,6 +113,16 @@ public enum ByzantineKind {
             case INVENTS_EPOCHS -> new StreamLies.InCheckpoints(StreamLies.Positions.OF_INVENTED_EPOCHS);
             case LIES_IN_MIN_STATUS -> new StreamLies.InStatus();
             case USES_OLD_USIG -> new OldUsig();
+            case REJOINS -> new Rejoining(true);
+            case REJOINS_TO_LEAD -> new Rejoining(false);
+            case CENSORS -> new Refusals.Censor(random.chance(0.5) ? 1 : 0.5);
+            case HELPS_NOBODY -> new Refusals.HelpNobody();
+            case KEEPS_ALL_STARTS -> new KeepStarts(KeepStarts.Kept.ALL);
+            case KEEPS_ANOTHER_START -> new KeepStarts(KeepStarts.Kept.ANOTHER);
+            case KEEPS_OWN_START -> new KeepStarts(KeepStarts.Kept.OWN);
+            case PADS_STREAM -> new PadStream(random.pick(List.of(1, 2, 4)), false);
+            case FILLS_QUOTA -> new PadStream(random.pick(List.of(1, 2, 4)), true);
+            case LEAVES_GAP -> new Refusals.LeaveGap(random.skewed(1, 50));
         };
     }
 }

@@ -23,11 +23,14 @@ public final class ByzantineOutbox implements Outbox {
     private final Adversary adversary;
     private final List<Behaviour> behaviours;
     private final Peer self;
+    private final boolean isLimited;
     private int frames;
+    private boolean isRetired;
 
     /**
      * @param running whether the replica is up; {@link Behaviour#idle} is asked for while it is
      * @param idleNanos about how often
+     * @param isLimited false if the behaviours limit by themselves how much they send
      */
     public ByzantineOutbox(
             Scheduler scheduler,
@@ -35,7 +38,9 @@ public final class ByzantineOutbox implements Outbox {
             Adversary adversary,
             List<Behaviour> behaviours,
             BooleanSupplier running,
-            long idleNanos) {
+            long idleNanos,
+            boolean isLimited) {
+        this.isLimited = isLimited;
         this.scheduler = scheduler;
         this.network = network;
         this.adversary = adversary;
@@ -44,8 +49,16 @@ public final class ByzantineOutbox implements Outbox {
         idleLater(running, idleNanos);
     }
 
+    /** Its epoch is long past: from now on it sends nothing out of the blue. */
+    public void retire() {
+        isRetired = true;
+    }
+
     private void idleLater(BooleanSupplier running, long idleNanos) {
         scheduler.after(adversary.random().between(idleNanos / 2, idleNanos), () -> {
+            if (isRetired) {
+                return;
+            }
             frames = 0;
             if (running.getAsBoolean()) {
                 for (int i = 0; i < behaviours.size(); i++) {
@@ -65,11 +78,18 @@ public final class ByzantineOutbox implements Outbox {
     }
 
     @Override
-    public void received(Verified<? extends Message> message) {
+    public List<Verified<? extends Message>> received(Verified<? extends Message> message) {
         adversary.loot().add(message);
         for (int i = 0; i < behaviours.size(); i++) {
             emit(behaviours.get(i).received(message, adversary), i + 1);
         }
+        List<Verified<? extends Message>> heard = List.of(message);
+        for (Behaviour behaviour : behaviours) {
+            List<Verified<? extends Message>> next = new ArrayList<>();
+            heard.forEach(one -> next.addAll(behaviour.hear(one, adversary)));
+            heard = next;
+        }
+        return heard;
     }
 
     /** Sends, through the behaviours from {@code first} on. */
@@ -80,10 +100,10 @@ public final class ByzantineOutbox implements Outbox {
             for (Outgoing outgoing : current) {
                 next.addAll(behaviours.get(i).send(outgoing, adversary));
             }
-            current = next.size() > MAX_FANOUT ? next.subList(0, MAX_FANOUT) : next;
+            current = isLimited && next.size() > MAX_FANOUT ? next.subList(0, MAX_FANOUT) : next;
         }
         for (Outgoing outgoing : current) {
-            if (!outgoing.to().equals(self) && frames++ < MAX_FRAMES) {
+            if (!outgoing.to().equals(self) && (!isLimited || frames++ < MAX_FRAMES)) {
                 Packet packet = new Packet(self, outgoing.frame());
                 if (outgoing.delayNanos() == 0) {
                     network.send(packet, outgoing.to());

@@ -39,13 +39,13 @@ public final class Hardships {
     }
 
     /**
-     * The plan with the hardships of this seed.
+     * The plan with the hardships of this seed. A run without a phase of faults gets none.
      *
      * @param builtInService whether the run has the simulator's own service. Any other one keeps its behavior, and the
      *     default limits for its results and predictions
      */
     public static RunPlan add(Seed seed, RunPlan mild, boolean builtInService) {
-        return new Hardships(seed, mild, builtInService).draw();
+        return mild.faultPhaseNanos() == 0 ? mild : new Hardships(seed, mild, builtInService).draw();
     }
 
     private RunPlan draw() {

@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
  * @param atNanos when an operator asks for it; later if the one before is not in force by then
  * @param kinds what changes, all at once
  * @param value which replicas and clients it is about, and what the limits follow from
+ * @param rarerLimits whether a change of the limits also raises or lowers sizes and periods
  */
-public record PlannedChange(long atNanos, List<Kind> kinds, int value) {
+public record PlannedChange(long atNanos, List<Kind> kinds, int value, boolean rarerLimits) {
     /** What changes. They are made in this order, so that a replica that leaves is still there for the others. */
     public enum Kind {
         /** From PBFT to MinBFT, or back. */
@@ -42,6 +43,11 @@ public record PlannedChange(long atNanos, List<Kind> kinds, int value) {
         kinds = kinds.stream().sorted().toList();
     }
 
+    /** A change that leaves sizes and periods alone. */
+    public PlannedChange(long atNanos, List<Kind> kinds, int value) {
+        this(atNanos, kinds, value, false);
+    }
+
     /** Whether this is part of it. */
     public boolean has(Kind kind) {
         return kinds.contains(kind);
@@ -59,7 +65,8 @@ public record PlannedChange(long atNanos, List<Kind> kinds, int value) {
 
     @Override
     public String toString() {
-        String all = kinds.stream().map(Kind::toString).collect(Collectors.joining("+"));
+        String all = kinds.stream().map(Kind::toString).collect(Collectors.joining("+"))
+                + (rarerLimits && has(Kind.LIMITS) ? " (also rarer limits)" : "");
         return String.format(Locale.ROOT, "change %s %d at %.3f s", all, value, atNanos / 1e9);
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.ClientPlan;
 import dev.quorate.simulator.node.NodeTiming;
@@ -118,6 +119,11 @@ public record RunPlan(
     /** Whether faulty clients send large requests, and a faulty primary proposes them, to fill the replicas' memory. */
     public boolean hasLargeRequests() {
         return limits.get(Limit.WINDOW_BYTES) < Limit.WINDOW_BYTES.defaultValue();
+    }
+
+    /** Whether a faulty replica follows a strategy. Such a run goes on under sustained load. */
+    public boolean hasStrategies() {
+        return faulty.stream().flatMap(replica -> replica.kinds().stream()).anyMatch(ByzantineKind::isStrategy);
     }
 
     /** The plan in words, one line for each thing. */

@@ -53,7 +53,7 @@ public final class Swarm {
     private static final List<ByzantineKind> FIRST_KINDS = Arrays.stream(ByzantineKind.values())
             .filter(kind -> !LATER_KINDS.contains(kind) && !MINBFT_KINDS.contains(kind))
             .filter(kind -> !LAST_KINDS.contains(kind) && !LAST_KINDS_OF_MINBFT.contains(kind))
-            .filter(kind -> kind != ByzantineKind.USES_OLD_USIG)
+            .filter(kind -> kind != ByzantineKind.USES_OLD_USIG && !kind.isStrategy())
             .toList();
 
     private final Seed seed;

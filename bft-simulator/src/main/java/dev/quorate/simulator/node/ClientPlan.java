@@ -9,6 +9,7 @@ package dev.quorate.simulator.node;
  * @param pipeline how many invocations of a session at a time
  * @param maxThinkNanos the longest pause between a result and the next invocation
  * @param abandonment the share of sessions that end before their invocations do, like those of a client that crashes
+ * @param callsAtEpochEnds whether a busy session makes another call right after an epoch has ended, before any result comes
  */
 public record ClientPlan(
         int operations,
@@ -16,4 +17,16 @@ public record ClientPlan(
         int concurrentSessions,
         int pipeline,
         long maxThinkNanos,
-        double abandonment) {}
+        double abandonment,
+        boolean callsAtEpochEnds) {
+    /** A client whose calls all follow results. */
+    public ClientPlan(
+            int operations,
+            int operationsPerSession,
+            int concurrentSessions,
+            int pipeline,
+            long maxThinkNanos,
+            double abandonment) {
+        this(operations, operationsPerSession, concurrentSessions, pipeline, maxThinkNanos, abandonment, false);
+    }
+}

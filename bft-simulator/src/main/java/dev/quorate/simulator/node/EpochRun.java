@@ -49,6 +49,7 @@ final class EpochRun {
     private final Places places;
     private final List<Peer> others;
     private final Handovers handovers;
+    private final StoredRecords records = new StoredRecords();
     /** Empty for a faulty replica. */
     private final Optional<ReplicaWatch> watch;
     /** Looked up only, never iterated over. */
@@ -89,6 +90,10 @@ final class EpochRun {
         return core.protocol().status();
     }
 
+    int storedRecords() {
+        return records.size();
+    }
+
     ClusterConfig config() {
         return config;
     }
@@ -122,8 +127,7 @@ final class EpochRun {
                 .add(new SimEvent.Delivered(
                         world.now(), sentAtNanos, packet.from(), replica.peer(), packet.frame(), validation));
         if (validation instanceof Validation.Accepted accepted) {
-            outbox.received(accepted.message());
-            handle(new Event.Received(accepted.message()));
+            outbox.received(accepted.message()).forEach(message -> handle(new Event.Received(message)));
         } else if (validation instanceof Validation.Rejected rejected) {
             world.coverage().count("rejected by validation: " + rejected.reason());
         }
@@ -211,7 +215,12 @@ final class EpochRun {
             process.disk().succeeds(() -> handle(process.lifecycle().renew(renew)));
         } else if (effect instanceof Effect.Halt halt) {
             replica.stop(halt.reason());
-        } else if (!(effect instanceof Effect.Discard || effect instanceof Effect.Persist)) {
+        } else if (effect instanceof Effect.Persist record) {
+            records.add(record);
+        } else if (effect instanceof Effect.Discard discard) {
+            records.discard(discard);
+            replica.discarded(records.size());
+        } else {
             throw new IllegalStateException("the simulator does not know what to do with " + effect);
         }
     }

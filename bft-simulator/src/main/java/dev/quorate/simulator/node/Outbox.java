@@ -22,6 +22,8 @@ public interface Outbox {
     /** Sends to each of these peers. */
     void send(Verified<? extends Message> message, List<Peer> to);
 
-    /** A valid message arrived: what a faulty replica may use. */
-    default void received(Verified<? extends Message> message) {}
+    /** A valid message arrived, which a faulty replica may use. Returns what its protocol gets instead. */
+    default List<Verified<? extends Message>> received(Verified<? extends Message> message) {
+        return List.of(message);
+    }
 }

@@ -185,6 +185,9 @@ public final class SimClient implements SimNetwork.Node {
                 session.driver().receiveRead(accepted.message().as(ReadReply.class));
             } else if (accepted.message().message() instanceof Handover) {
                 session.driver().follow(accepted.message().as(Handover.class));
+                if (plan.callsAtEpochEnds()) {
+                    session.invokeIfBusy();
+                }
             }
         }
     }

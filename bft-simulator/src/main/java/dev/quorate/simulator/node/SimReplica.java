@@ -84,6 +84,8 @@ public final class SimReplica implements SimNetwork.Node {
     private long pauses;
 
     private double clockRate = 1;
+    private int recordsAtDiscard;
+    private int suspicions;
 
     /**
      * A replica that is not started yet.
@@ -146,6 +148,20 @@ public final class SimReplica implements SimNetwork.Node {
     /** Where it stands; empty while it is down. */
     public Optional<ProtocolStatus> status() {
         return epoch().map(EpochRun::status);
+    }
+
+    /** How many records its store holds. Those from before a restart or an epoch count as at the last discard. */
+    public int storedRecords() {
+        return Math.max(recordsAtDiscard, epoch().map(EpochRun::storedRecords).orElse(0));
+    }
+
+    /** How often it has suspected a primary. */
+    public int suspicions() {
+        return suspicions;
+    }
+
+    void discarded(int recordsLeft) {
+        recordsAtDiscard = recordsLeft;
     }
 
     /** What its machine's clock shows, in milliseconds since 1970. */
@@ -484,6 +500,7 @@ public final class SimReplica implements SimNetwork.Node {
         if (watched) {
             world.noticed(id, notice);
         }
+        suspicions += notice instanceof Notice.PrimarySuspected ? 1 : 0;
         if (notice instanceof Notice.ReadyToStop) {
             process.closeAfter(0);
         }

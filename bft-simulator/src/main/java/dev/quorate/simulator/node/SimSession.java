@@ -50,6 +50,13 @@ final class SimSession implements ClientDriver.Listener {
         }
     }
 
+    /** Makes its next call now, if several are under way. */
+    void invokeIfBusy() {
+        if (outstanding.size() > 1) {
+            invokeNext();
+        }
+    }
+
     private void invokeNext() {
         if (ended || remaining == 0) {
             return;

@@ -83,9 +83,12 @@ final class HardshipsTest {
     void hardshipsOnlyAddToTheFaultsOfASeed() {
         for (long seed = 0; seed < SEEDS; seed++) {
             List<Fault> mild = Simulation.ofRegisters().mild().plan(seed).faults();
-            List<Fault> all = Simulation.ofRegisters().plan(seed).faults();
+            RunPlan plan = Simulation.ofRegisters().plan(seed);
+            List<Fault> all = plan.faults();
 
-            assertThat(all.subList(0, mild.size())).isEqualTo(mild);
+            if (!plan.hasStrategies()) { // Those replace the faulty replicas, and their faults.
+                assertThat(all.subList(0, mild.size())).isEqualTo(mild);
+            }
             assertThat(all).allMatch(fault -> all.get(fault.index()) == fault);
         }
     }

@@ -1,0 +1,82 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.journal.SimEvent;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/**
+ * The last phase of a run, in which nobody calls and the faulty members are gone. Whatever these have left behind, the correct
+ * replicas have to become quiet: they may still compare how far they are, but send no request, batch, state or vote.
+ */
+final class Quiet {
+    private static final long SECOND = 1_000_000_000;
+    private static final long PATIENCE_NANOS = 120 * SECOND;
+    /** Nothing is repeated more rarely than once in an idle status interval, and a clock may run at half speed. */
+    private static final int SILENT_INTERVALS = 3;
+
+    private static final Set<MessageType> PERMITTED = EnumSet.of(
+            MessageType.STATUS,
+            MessageType.MIN_STATUS,
+            MessageType.CHECKPOINT,
+            MessageType.FETCH_LOG,
+            MessageType.FETCH_COMMITTED,
+            MessageType.COMMITTED);
+
+    private final World world;
+    private final SimCluster cluster;
+    private long lastNanos;
+    private Optional<SimEvent> last = Optional.empty();
+
+    Quiet(World world, SimCluster cluster) {
+        this.world = world;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Runs the phase.
+     *
+     * @param runUntil runs the world up to a time
+     * @return what went wrong, if anything
+     */
+    Optional<Violation> run(LongConsumer runUntil) {
+        world.note("idle cluster", "the cluster", "is left alone");
+        List<Peer> correct =
+                cluster.correctReplicas().stream().map(SimReplica::peer).toList();
+        world.journal().listen(event -> watch(event, correct));
+        long silence = SILENT_INTERVALS
+                * cluster.config().limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos();
+        long deadline = world.now() + PATIENCE_NANOS;
+        lastNanos = world.now();
+        while (world.violation().isEmpty() && world.now() < lastNanos + silence) {
+            if (lastNanos > deadline) {
+                return Optional.of(Invariant.QUIET.violated(
+                        "after " + PATIENCE_NANOS / SECOND + " s without calls or faulty members, correct replicas"
+                                + " still send messages: " + last.orElseThrow().words()));
+            }
+            runUntil.accept(lastNanos + silence);
+        }
+        return Optional.empty();
+    }
+
+    private void watch(SimEvent event, List<Peer> correct) {
+        if (event instanceof SimEvent.Delivered delivered
+                && correct.contains(delivered.from())
+                && correct.contains(delivered.to())
+                && delivered.validation() instanceof Validation.Accepted accepted
+                && !PERMITTED.contains(accepted.message().message().type())) {
+            lastNanos = event.atNanos();
+            last = Optional.of(event);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.node.SimClient;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+
+/**
+ * A phase after the faults have healed, in which clients keep calling while faulty replicas go on with their strategies. Each
+ * correct client has to get results, however busy the others are. Each correct replica has to get its store back within the bound.
+ */
+final class SustainedLoad {
+    private static final long SECOND = 1_000_000_000;
+    private static final long STEP_NANOS = SECOND / 50;
+    /** A slow cluster need not order enough to exceed the bound. */
+    private static final long ENOUGH_NANOS = 5 * SECOND;
+    /** Nor need one with a long window. */
+    private static final long ENOUGH_POSITIONS = 600;
+
+    private static final int OPERATIONS_IN_ROUND = 20;
+
+    /**
+     * Of each stream, a faulty primary can keep four windows (docs/minbft.md). Two more are stored in any case, and some of
+     * them twice. A store holds more only while a STARTS waits, or while views change.
+     */
+    private static final int WINDOWS_IN_STORE = 8;
+
+    /** A STARTS waits for at most three timeouts under each of two faulty primaries, and a clock may run at half speed. */
+    private static final int TIMEOUTS_FOR_STORE = 16;
+
+    private static final int MAX_DOUBLINGS = 6;
+
+    /** How a client stood at the last step, and since when. */
+    private static final class Progress {
+        private int left;
+        private long sinceNanos;
+        private boolean wasServed;
+    }
+
+    private final World world;
+    private final SimCluster cluster;
+    private final long patienceNanos;
+    private final Map<ClientId, Progress> clients = new TreeMap<>();
+    /** The replicas whose stores have been within the bound since enough was ordered. */
+    private final Set<ReplicaId> withinBound = new TreeSet<>();
+
+    /** @param patienceNanos how long a client may wait for a result, and a store may stay above the bound */
+    SustainedLoad(World world, SimCluster cluster, long patienceNanos) {
+        this.world = world;
+        this.cluster = cluster;
+        this.patienceNanos = patienceNanos;
+    }
+
+    /**
+     * Runs the phase. Some calls are still open afterwards.
+     *
+     * @param runUntil runs the world up to a time
+     * @return what went wrong, if anything
+     */
+    Optional<Violation> run(LongConsumer runUntil) {
+        world.note("sustained load", "clients", "keep calling");
+        long enoughAt = world.now() + ENOUGH_NANOS;
+        long goal = executed() + Math.min(ENOUGH_POSITIONS, maxRecords());
+        long orderingNanos = 0;
+        while (world.violation().isEmpty() && !isDone()) {
+            long before = executed();
+            cluster.activeClients().forEach(this::keepBusy);
+            runUntil.accept(world.now() + STEP_NANOS);
+            if (executed() >= goal) {
+                enoughAt = Math.min(enoughAt, world.now());
+            }
+            Optional<Violation> found = starved();
+            if (found.isEmpty() && world.now() >= enoughAt) {
+                orderingNanos += executed() > before ? STEP_NANOS : 0;
+                found = overgrown(orderingNanos);
+            }
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isDone() {
+        return cluster.correctReplicas().stream().allMatch(replica -> withinBound.contains(replica.id()))
+                && cluster.activeClients().stream().allMatch(client -> clients.get(client.id()).wasServed);
+    }
+
+    private void keepBusy(SimClient client) {
+        Progress progress = clients.computeIfAbsent(client.id(), id -> new Progress());
+        if (client.requestsLeft() < progress.left || progress.left == 0) {
+            progress.wasServed = progress.left > 0;
+            progress.sinceNanos = world.now();
+        }
+        if (client.isDone()) {
+            client.startLastRound(OPERATIONS_IN_ROUND);
+        }
+        progress.left = client.requestsLeft();
+    }
+
+    private Optional<Violation> starved() {
+        return cluster.activeClients().stream()
+                .filter(client -> world.now() - clients.get(client.id()).sinceNanos > patienceNanos)
+                .findFirst()
+                .map(client -> Invariant.LIVENESS.violated(
+                        client.id() + " got no result for " + patienceNanos / SECOND + " s of sustained load"));
+    }
+
+    /** @param orderingNanos for how long batches have been ordered since there were enough */
+    private Optional<Violation> overgrown(long orderingNanos) {
+        for (SimReplica replica : cluster.correctReplicas()) {
+            if (replica.storedRecords() <= maxRecords()) {
+                withinBound.add(replica.id());
+            } else if (!withinBound.contains(replica.id()) && orderingNanos > storePatienceNanos()) {
+                return Optional.of(Invariant.BOUNDED_STORE.violated(
+                        "for " + orderingNanos / 1_000_000 + " ms in which batches were ordered, " + replica.id()
+                                + " had more than " + maxRecords() + " records in its store, and now has "
+                                + replica.storedRecords()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Each suspicion may have doubled the view timeout. */
+    private long storePatienceNanos() {
+        int suspicions = cluster.correctReplicas().stream()
+                .mapToInt(SimReplica::suspicions)
+                .max()
+                .orElse(0);
+        long timeout = cluster.config().limits().period(Limit.VIEW_TIMEOUT).toNanos();
+        return Math.min(patienceNanos, TIMEOUTS_FOR_STORE * timeout << Math.min(suspicions, MAX_DOUBLINGS));
+    }
+
+    /** A replica stores the stream of each member, and the drafts of its own. PBFT stores less. */
+    private long maxRecords() {
+        ClusterConfig config = cluster.config();
+        return (config.n() + 1L) * WINDOWS_IN_STORE * config.limits().get(Limit.WINDOW);
+    }
+
+    private long executed() {
+        return cluster.correctReplicas().stream()
+                .flatMap(replica -> replica.status().stream())
+                .mapToLong(status -> status.executed().value())
+                .max()
+                .orElse(0);
+    }
+}

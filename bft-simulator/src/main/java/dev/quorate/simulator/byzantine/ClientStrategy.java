@@ -1,0 +1,13 @@
+package dev.quorate.simulator.byzantine;
+
+/** What a faulty client does most of the time, in a run in which replicas follow strategies. */
+public enum ClientStrategy {
+    /** Opens one session after another without sending its first request, so that none of the others can be ordered. */
+    LEAVES_GAPS,
+    /** Opens a session for each request, and so evicts its own. */
+    OPENS_SESSIONS,
+    /** Sends each request to some replicas only. */
+    ASKS_SOME,
+    /** Repeats one request for ever, as if it lacked replies. */
+    KEEPS_ASKING
+}
