@@ -14,6 +14,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.Signer;
+import dev.quorate.simulator.byzantine.grammar.Forger;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Places;
@@ -26,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** What a faulty replica has at hand: its own key, what it and its accomplices have seen, and randomness. */
-public final class Adversary {
+public final class Adversary implements Forger {
     private final ClusterConfig config;
     private final ReplicaId self;
     private final Identity identity;
@@ -76,10 +77,12 @@ public final class Adversary {
                         .forEach(others::add);
     }
 
+    @Override
     public ClusterConfig config() {
         return config;
     }
 
+    @Override
     public ReplicaId self() {
         return self;
     }
@@ -138,11 +141,13 @@ public final class Adversary {
     }
 
     /** Seals what the replica says in its own name. */
+    @Override
     public Sealer sealer() {
         return sealer;
     }
 
     /** Seals in somebody else's name, with the wrong key: a forgery. */
+    @Override
     public Sealer sealerAs(int sender) {
         return forgers.computeIfAbsent(sender, s -> sealer(config, s, identity, SimulatedUsigs.forged(s)));
     }

@@ -28,6 +28,8 @@ public enum ByzantineKind {
     LIES_IN_STATE,
     TRICKLES_STATE,
     LIES_ABOUT_TIME,
+    /** Sends whatever it can assemble from signed, old and forged parts. */
+    IMPROVISES,
     /** These are for MinBFT only. */
     BREAKS_ORDER,
     VOTES_OUT_OF_TURN,
@@ -103,6 +105,7 @@ public enum ByzantineKind {
             case LIES_IN_STATE -> new Lies.InState(random.chance(0.2), random.chance(0.5));
             case TRICKLES_STATE -> new Lies.TrickleState();
             case LIES_ABOUT_TIME -> new Repropose(false, true);
+            case IMPROVISES -> new Improvise(random.pick(List.of(0.02, 0.1, 0.5)));
             case BREAKS_ORDER -> new UsigLies.BreakOrder(random.pick(List.of(0.05, 0.3, 1.0)));
             case VOTES_OUT_OF_TURN -> new UsigLies.VoteOutOfTurn();
             case CONFUSES_VIEWS -> new UsigLies.ConfuseViews();

@@ -5,6 +5,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.network.LinkConditions;
@@ -50,11 +51,24 @@ public final class Hardships {
 
     private RunPlan draw() {
         ServicePlan service = builtInService ? service() : ServicePlan.PLAIN;
+        faulty.replaceAll(this::improvising);
         hungServices();
         brokenLinks();
         faults.addAll(TriggeredFaults.draw(seed, mild, faults));
         LinkConditions healed = healed();
         return mild.with(limits(service, healed), healed, service, faulty, faults);
+    }
+
+    /** Two in five liars also improvise, and half of those do nothing else. */
+    private FaultyReplica improvising(FaultyReplica replica) {
+        Randomness random =
+                seed.stream("swarm: liars that improvise", replica.id().value());
+        if (replica.nature() != FaultyReplica.Nature.BYZANTINE || random.chance(0.6)) {
+            return replica;
+        }
+        List<ByzantineKind> kinds = new ArrayList<>(random.chance(0.5) ? List.of() : replica.kinds());
+        kinds.add(ByzantineKind.IMPROVISES);
+        return new FaultyReplica(replica.id(), replica.nature(), kinds);
     }
 
     private Limits limits(ServicePlan service, LinkConditions healed) {
