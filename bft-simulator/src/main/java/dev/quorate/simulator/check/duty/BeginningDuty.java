@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /** How a view of MinBFT begins: L7, L8, L9 and P2 of docs/minbft-argument.md. */
 final class BeginningDuty extends Duty {
-    /** The beginnings for which it has a BEGIN in this run. */
+    /** The beginnings whose BEGIN is in its store. It stores them in its own name. */
     private final Map<View, Beginning> begun = new HashMap<>();
 
     @Override
@@ -32,7 +32,9 @@ final class BeginningDuty extends Duty {
     void learns(Statement statement) {
         if (statement.message() instanceof MinBegin begin) {
             Beginning beginning = begin.beginning();
-            begun.put(beginning.view(), beginning);
+            if (run.isOwn(begin)) {
+                begun.put(beginning.view(), beginning);
+            }
             run.epoch.begun.putIfAbsent(beginning.view(), beginning);
             if (!run.epoch.beginnings.getOrDefault(beginning.view(), List.of()).contains(beginning)) {
                 run.breaks(
@@ -47,7 +49,7 @@ final class BeginningDuty extends Duty {
         if (notice instanceof Notice.ViewEntered entered && run.config.protocol() == Protocol.MINBFT) {
             run.beginning = Optional.ofNullable(begun.get(entered.view()));
             if (run.beginning.isEmpty()) {
-                run.breaks(Invariant.ONE_BEGINNING, "enters " + entered.view() + " without a BEGIN");
+                run.breaks(Invariant.ONE_BEGINNING, "enters " + entered.view() + " without a BEGIN in its store");
             }
         }
     }

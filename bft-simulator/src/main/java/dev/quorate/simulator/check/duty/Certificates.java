@@ -24,6 +24,7 @@ import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.PreparedCertificate;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
@@ -49,7 +50,9 @@ final class Certificates {
 
     /** Covers everything but batches and {@link #flawOfProposals}. */
     Optional<String> flaw(Message message) {
-        if (message instanceof PrePrepare m) {
+        if (message instanceof Request m) {
+            return unless(fits(m), "the operation is too large");
+        } else if (message instanceof PrePrepare m) {
             return unless(isPrimary(m.replica(), m.view()), "a backup proposes");
         } else if (message instanceof Prepare m) {
             return unless(!isPrimary(m.replica(), m.view()), "the primary votes as a backup");
@@ -79,6 +82,10 @@ final class Certificates {
 
     private boolean isPrimary(ReplicaId replica, View view) {
         return quorums.primary(view).equals(replica);
+    }
+
+    private boolean fits(Request request) {
+        return request.operation().length() <= config.limits().get(Limit.MAX_OPERATION_BYTES);
     }
 
     // --- checkpoints
@@ -223,6 +230,8 @@ final class Certificates {
             return Optional.of("the batch does not have the digest that names it");
         } else if (batch.requests().size() > config.limits().get(Limit.MAX_BATCH_REQUESTS)) {
             return Optional.of("the batch has too many requests");
+        } else if (!batch.requests().stream().allMatch(this::fits)) {
+            return Optional.of("the batch has too large an operation");
         } else if (batch.values().prediction().length() > config.limits().get(Limit.MAX_PREDICTION_BYTES)) {
             return Optional.of("the batch has too large a prediction");
         } else if (batch.requests().isEmpty() && !batch.values().equals(ProposedValues.NONE)) {

@@ -25,10 +25,12 @@ final class Conduct {
             new ViewDuty(),
             new CheckpointDuty(),
             new PbftDuty(),
+            new CountingDuty(),
             new StreamDuty(),
             new BeginningDuty(),
             new BatchDuty(),
             new ExecutionDuty(),
+            new AgreedValuesDuty(),
             new RestartDuty());
 
     private ReplicaRun run;

@@ -104,17 +104,14 @@ final class ExecutionDuty extends Duty {
             run.breaks(Invariant.WINDOW, "executes " + at + " while its stable checkpoint is " + run.stable);
         }
         scheduled = at;
-        for (Knowledge.Decision decision : run.knows.decisions(at)) {
-            if (run.knows
-                    .batch(decision.digest())
-                    .filter(held -> contains(held.batch(), batch.requests()))
-                    .isPresent()) {
-                return;
-            }
+        if (run.knows
+                .committedBatch(at)
+                .filter(committed -> contains(committed, batch.requests()))
+                .isEmpty()) {
+            run.breaks(
+                    Invariant.COMMIT_QUORUM,
+                    "executes " + batch.requests() + " at " + at + ", where no such batch is committed");
         }
-        run.breaks(
-                Invariant.COMMIT_QUORUM,
-                "executes " + batch.requests() + " at " + at + ", where no such batch is committed");
     }
 
     /** Whether the batch has these requests in this order. It may have others, which are skipped. */

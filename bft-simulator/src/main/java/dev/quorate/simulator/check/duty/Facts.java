@@ -3,6 +3,7 @@ package dev.quorate.simulator.check.duty;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -13,8 +14,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** What the correct replicas and clients of a run have done, taken together. No single replica knows all of this. */
 final class Facts {
@@ -25,6 +28,8 @@ final class Facts {
     private final Map<Long, EpochFacts> epochs = new HashMap<>();
     /** For each machine's stream, the highest place that a correct replica's CHECKPOINT has named, in any epoch. */
     private final Map<ReplicaId, Long> highestStarts = new HashMap<>();
+    /** The agreed time at each position that a correct replica has executed. */
+    private final NavigableMap<SequenceNumber, Long> times = new TreeMap<>(Map.of(SequenceNumber.ZERO, 0L));
 
     Facts(Set<ClientId> correctClients) {
         this.correctClients = Set.copyOf(correctClients);
@@ -91,6 +96,13 @@ final class Facts {
             case MIN_PAST -> false;
             default -> type.proof() != MessageType.Proof.CHANNEL;
         };
+    }
+
+    /** The agreed time at a position whose batch proposes this one. Some correct replica has executed the position before it. */
+    long agreedMillis(SequenceNumber at, long proposedMillis) {
+        long time = Math.max(times.lowerEntry(at).getValue(), proposedMillis);
+        times.put(at, time);
+        return time;
     }
 
     void named(ReplicaId machine, long start) {

@@ -169,6 +169,14 @@ final class Knowledge {
         return votes >= quorums.q() && proposal.flaw().isEmpty();
     }
 
+    /** The batch that is proven committed at a position, if the replica has it. */
+    Optional<Batch> committedBatch(SequenceNumber at) {
+        List<Decision> decisions = decisions(at);
+        return decisions.isEmpty()
+                ? Optional.empty()
+                : batch(decisions.get(0).digest()).map(Held::batch);
+    }
+
     boolean isCommitted(SequenceNumber at, Digest digest) {
         for (Decision decision : decisions(at)) {
             if (decision.digest().equals(digest)) {

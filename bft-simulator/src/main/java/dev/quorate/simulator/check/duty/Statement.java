@@ -7,8 +7,10 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinCommit;
+import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinViewChange;
@@ -52,6 +54,23 @@ record Statement(ReplicaMessage message, long place) {
         all.add(of(verified));
         addQuoted(message, all);
         return all;
+    }
+
+    /** The view that the sender of a binding message has reached; 0 for other messages. */
+    static long viewOf(Message message) {
+        if (message instanceof ViewChange m) {
+            return m.view().number();
+        } else if (message instanceof NewView m) {
+            return m.view().number();
+        } else if (message instanceof MinViewChange m) {
+            return m.view().number();
+        } else if (message instanceof MinNewView m) {
+            return m.view().number();
+        } else if (message instanceof MinAccept m) {
+            return m.view().number();
+        }
+        Optional<Ballot> ballot = Ballot.of(message);
+        return ballot.isPresent() ? ballot.get().view().number() : 0;
     }
 
     /** The batch that travels with a message. */

@@ -112,7 +112,13 @@ final class StreamDuty extends Duty {
             certifies(handle(statement));
         } else {
             requireItsTurn(statement);
-            requireInWindow(handle(statement));
+            CertifiedStream.Entry entry = handle(statement);
+            requireInWindow(entry);
+            run.justHandled =
+                    entry.ballot.filter(vote -> vote.at().isAfter(run.stable)).map(vote -> entry);
+            if (Statement.viewOf(statement.message()) > run.view.number()) {
+                run.breaks(Invariant.WINDOW, "handles " + statement + " while it is in " + run.view);
+            }
         }
     }
 

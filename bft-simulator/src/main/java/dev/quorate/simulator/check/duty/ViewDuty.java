@@ -4,20 +4,14 @@ import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Message;
-import dev.quorate.core.message.MinAccept;
-import dev.quorate.core.message.MinNewView;
-import dev.quorate.core.message.MinViewChange;
-import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Status;
-import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.check.Invariant;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Liars move nobody: a replica leaves its view only when {@code f+1} replicas want to. And it never goes back. */
@@ -42,7 +36,7 @@ final class ViewDuty extends Duty {
     @Override
     void learns(Statement statement) {
         ReplicaMessage message = statement.message();
-        long view = viewOf(message);
+        long view = Statement.viewOf(message);
         if (message instanceof ReqViewChange wish) {
             view = wish.view().number();
         } else if (message instanceof Status status) {
@@ -54,28 +48,11 @@ final class ViewDuty extends Duty {
         }
     }
 
-    /** The view that the sender of a binding message has reached; 0 for other messages. */
-    private static long viewOf(Message message) {
-        if (message instanceof ViewChange m) {
-            return m.view().number();
-        } else if (message instanceof NewView m) {
-            return m.view().number();
-        } else if (message instanceof MinViewChange m) {
-            return m.view().number();
-        } else if (message instanceof MinNewView m) {
-            return m.view().number();
-        } else if (message instanceof MinAccept m) {
-            return m.view().number();
-        }
-        Optional<Ballot> ballot = Ballot.of(message);
-        return ballot.isPresent() ? ballot.get().view().number() : 0;
-    }
-
     @Override
     void sends(Verified<? extends Message> own, boolean isNew) {
         if (isNew) {
-            promised = Math.max(promised, viewOf(own.message()));
-            if (viewOf(own.message()) > run.view.number()) {
+            promised = Math.max(promised, Statement.viewOf(own.message()));
+            if (Statement.viewOf(own.message()) > run.view.number()) {
                 run.breaks(Invariant.LEAVES_WITH_SUPPORT, "sends " + own + " while it is in " + run.view);
             }
         }

@@ -19,6 +19,7 @@ import static dev.quorate.simulator.check.duty.Messages.viewChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.View;
@@ -34,6 +35,7 @@ import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.PreparedCertificate;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
@@ -151,6 +153,16 @@ final class CertificatesTest {
         assertThat(List.of(List.of(none, A), List.of(A, B), List.of(none), List.of(none, B, A)))
                 .allSatisfy(wrong -> assertThat(Certificates.flawOfProposals(newView(2, wrong, quorum)))
                         .isPresent());
+    }
+
+    @Test
+    void anOperationIsWithinTheLimit() {
+        Bytes operation = Bytes.wrap(new byte[PBFT.config().limits().get(Limit.MAX_OPERATION_BYTES) + 1]);
+        Request large = new Request(A.requests().get(0).id(), operation);
+        Batch batch = new Batch(Optional.empty(), List.of(large), A.values(), A.encoded(), A.digest());
+
+        assertThat(new Certificates(PBFT.config()).flaw(large)).hasValue("the operation is too large");
+        assertThat(new Certificates(PBFT.config()).flawOfBatch(batch)).hasValue("the batch has too large an operation");
     }
 
     @Test

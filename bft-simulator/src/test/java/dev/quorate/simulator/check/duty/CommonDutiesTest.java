@@ -1,6 +1,7 @@
 package dev.quorate.simulator.check.duty;
 
 import static dev.quorate.simulator.check.Invariant.ACCEPTABLE_VALUES;
+import static dev.quorate.simulator.check.Invariant.AGREED_VALUES;
 import static dev.quorate.simulator.check.Invariant.COMMIT_QUORUM;
 import static dev.quorate.simulator.check.Invariant.DURABLE_FIRST;
 import static dev.quorate.simulator.check.Invariant.EPOCHS;
@@ -11,6 +12,7 @@ import static dev.quorate.simulator.check.Invariant.NO_FORGERY;
 import static dev.quorate.simulator.check.Invariant.PROVEN_STATE;
 import static dev.quorate.simulator.check.Invariant.RESTARTS;
 import static dev.quorate.simulator.check.Invariant.SILENT_UNTIL_REJOINED;
+import static dev.quorate.simulator.check.Invariant.SILENT_WHILE_DIVERGED;
 import static dev.quorate.simulator.check.Invariant.SOUND_BATCHES;
 import static dev.quorate.simulator.check.Invariant.SOUND_EVIDENCE;
 import static dev.quorate.simulator.check.Invariant.STABLE_QUORUM;
@@ -29,7 +31,9 @@ import static dev.quorate.simulator.check.duty.Messages.stable;
 import static dev.quorate.simulator.check.duty.Messages.viewChange;
 import static dev.quorate.simulator.check.duty.Messages.wish;
 
+import dev.quorate.core.AgreedValues;
 import dev.quorate.core.Limit;
+import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.View;
@@ -55,6 +59,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.check.Observation;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -223,7 +228,32 @@ final class CommonDutiesTest {
         replica.breaks(FRESH_READS, "acknowledged", this::answersRead);
     }
 
+    private void executesWithTime(long at, Batch batch, long millis) {
+        AgreedValues agreed =
+                new AgreedValues(Instant.ofEpochMilli(millis), batch.values().seed(), Bytes.EMPTY);
+        learnsOfCommit(at, batch);
+        replica.executes(at, batch)
+                .applies(new Effect.Execute(
+                        at(at), List.of(new Operation(Script.CLIENT, at(at), Bytes.EMPTY, agreed, 0))));
+    }
+
+    @Test
+    void theAgreedTimeDoesNotGoBack() {
+        executesWithTime(1, replica.batch(3, 20), 20);
+        executesWithTime(2, replica.batch(4, 10), 20);
+        replica.breaks(AGREED_VALUES, "instead of 20", () -> executesWithTime(3, replica.batch(5, 15), 15));
+    }
+
     // --- checkpoints
+
+    @Test
+    void aDivergedReplicaDoesNotVoteUntilItIsRepaired() {
+        Notice diverged = new Notice.Diverged(at(2), OTHER_ROOT, ROOT);
+        replica.reports(diverged).gets(new Event.StateInstalled(at(2)));
+        votesFor(3, a);
+        replica.reports(diverged);
+        replica.breaks(SILENT_WHILE_DIVERGED, "state is wrong", () -> votesFor(4, b));
+    }
 
     @Test
     void aCheckpointIsStableByMatchingVotes() {

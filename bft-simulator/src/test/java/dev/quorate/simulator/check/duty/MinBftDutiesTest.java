@@ -29,11 +29,13 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.StreamPosition;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Pasts;
 import dev.quorate.core.wire.Verified;
 import java.util.Arrays;
@@ -67,7 +69,9 @@ final class MinBftDutiesTest {
 
     private void enters(Beginning beginning) {
         replica.sends(accept(1, beginning));
-        replica.receives(begin(beginning, 1, 2)).enters(2);
+        MinBegin own =
+                new MinBegin(replica(1), beginning, begin(beginning, 1, 2).accepts());
+        replica.stores(replica.seal(own)).enters(2);
     }
 
     @Test
@@ -112,17 +116,17 @@ final class MinBftDutiesTest {
 
     @Test
     void l3ACheckpointNamesTheViewOfTheFirstOpenVote() {
-        replica.handles(minViewChange(0, 1));
-        replica.handles(minPrepare(0, 3, a));
+        replica.leavesFor(1).handles(minViewChange(0, 1));
+        replica.ignores(minPrepare(0, 3, a));
         replica.breaks(SENDERS_VIEW, "was in view 1", () -> replica.sends(naming(1, 2, 2)));
     }
 
     @Test
     void l3AVoteAfterLeavingDoesNotCount() {
         Verified<MinPrepare> prepare = replica.handles(minPrepare(0, 1, a));
-        replica.handles(minViewChange(2, 1));
+        replica.leavesFor(1).handles(minViewChange(2, 1));
         replica.handles(minViewChange(2, 0));
-        replica.handles(minCommit(2, prepare));
+        replica.ignores(minCommit(2, prepare));
         replica.breaks(SENDERS_VIEW, "does not count", () -> replica.commits(0, 1, a));
     }
 
@@ -130,8 +134,21 @@ final class MinBftDutiesTest {
     void l4OnlyTheFirstVoteCounts() {
         Verified<MinPrepare> prepare = replica.handles(minPrepare(0, 1, a));
         replica.handles(minCommit(2, replica.seal(minPrepare(0, 1, b))));
-        replica.handles(minCommit(2, prepare));
+        replica.ignores(minCommit(2, prepare));
         replica.breaks(ONE_VOTE, "had voted", () -> replica.commits(0, 1, a));
+    }
+
+    @Test
+    void l4ASecondVoteIsRejectedEvenIfNothingDependsOnIt() {
+        Verified<MinPrepare> prepare = replica.handles(minPrepare(0, 1, a));
+        replica.handles(minCommit(2, prepare));
+        replica.handles(minCommit(2, prepare));
+        replica.breaks(ONE_VOTE, "counts", () -> replica.gets(new Event.Drained(0)));
+    }
+
+    @Test
+    void l4AVoteThatCountsIsNotRejected() {
+        replica.breaks(ONE_VOTE, "which counts", () -> replica.ignores(minPrepare(0, 1, a)));
     }
 
     @Test
@@ -150,7 +167,7 @@ final class MinBftDutiesTest {
     @Test
     void l6OnlyAPrepareAtARisingPositionGetsAVote() {
         replica.sends(minCommit(1, replica.handles(minPrepare(0, 2, a))));
-        Verified<MinPrepare> late = replica.handles(minPrepare(0, 1, b));
+        Verified<MinPrepare> late = replica.ignores(minPrepare(0, 1, b));
         replica.breaks(NO_LOWER_COUNTER, "had proposed", () -> replica.sends(minCommit(1, late)));
     }
 
@@ -158,7 +175,7 @@ final class MinBftDutiesTest {
     void l6APrepareBeforeTheNewViewGetsNoVote() {
         replica.leavesFor(2).sends(minViewChange(1, 2));
         replica.handles(minViewChange(2, 2));
-        Verified<MinPrepare> early = replica.handles(minPrepare(2, 1, a));
+        Verified<MinPrepare> early = replica.ignores(minPrepare(2, 1, a));
         enters(beginning(replica.handles(minNewView(2, 0, 1, 2)).ui().place()));
         replica.breaks(NO_LOWER_COUNTER, "before the NEW-VIEW", () -> replica.sends(minCommit(1, early)));
     }
@@ -187,8 +204,10 @@ final class MinBftDutiesTest {
     }
 
     @Test
-    void l7AViewIsEnteredByABegin() {
-        replica.sends(accept(1, beginning(viewTwoIsAnnounced())));
+    void l7AViewIsEnteredByAStoredBegin() {
+        Beginning beginning = beginning(viewTwoIsAnnounced());
+        replica.sends(accept(1, beginning));
+        replica.receives(begin(beginning, 1, 2));
         replica.breaks(ONE_BEGINNING, "without a BEGIN", () -> replica.enters(2));
     }
 
@@ -202,7 +221,7 @@ final class MinBftDutiesTest {
         replica.sends(minCommit(1, replica.handles(minPrepare(0, 1, a))));
         replica.commits(0, 1, a).executes(1, a);
         enters(beginning(viewTwoIsAnnounced(), a));
-        Verified<MinPrepare> other = replica.handles(minPrepare(2, 1, b));
+        Verified<MinPrepare> other = replica.ignores(minPrepare(2, 1, b));
         replica.breaks(COMMITTED_STAYS, "demands another", () -> replica.sends(minCommit(1, other)));
     }
 
@@ -240,9 +259,14 @@ final class MinBftDutiesTest {
     @Test
     void p2ANewPrimaryNamesOnlyWhatItCanProposeAgain() {
         replica.handles(minCommit(2, replica.seal(minPrepare(0, 1, a))));
-        replica.handles(minViewChange(2, 1));
-        replica.leavesFor(1).sends(minViewChange(1, 1));
+        replica.leavesFor(1).handles(minViewChange(2, 1));
+        replica.sends(minViewChange(1, 1));
         replica.breaks(HOLDS_THE_BATCH, "could not propose", () -> replica.sends(minNewView(1, 0, 1, 2)));
+    }
+
+    @Test
+    void p4AMessageOfAHigherViewWaits() {
+        replica.breaks(WINDOW, "in view 0", () -> replica.handles(minViewChange(2, 1)));
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -181,6 +182,13 @@ final class Script {
     <M extends ReplicaMessage> Verified<M> handles(M message) {
         Verified<M> sealed = seal(message);
         receives(sealed).stores(sealed);
+        return sealed;
+    }
+
+    /** MinBFT: handles a vote, and finds that it does not count. */
+    <M extends ReplicaMessage> Verified<M> ignores(M vote) {
+        Verified<M> sealed = handles(vote);
+        reports(new Notice.Rejected(RejectionReason.CONFLICTING, sealed));
         return sealed;
     }
 
