@@ -269,9 +269,12 @@ public final class Simulation {
             service = new LargeState(service, plan.stateParts());
         }
         if (plan.service().predicts()) {
-            return new ErraticPredictor(service, plan.limits().get(Limit.MAX_PREDICTION_BYTES));
+            return new ErraticPredictor(
+                    service, plan.service().freezes(), plan.limits().get(Limit.MAX_PREDICTION_BYTES));
         }
-        return plan.service().erratic() ? new ErraticService(service) : service;
+        return plan.service().erratic()
+                ? new ErraticService(service, plan.service().freezes())
+                : service;
     }
 
     /** The service whose results the checkers expect. */

@@ -209,7 +209,8 @@ public final class FaultInjector {
             case PAUSE -> replicas(fault, replica -> replica.resume(fault.strength() * 1_000L));
             case WRONG_CLOCK -> setClocks(fault, Duration.ZERO);
             case CRASH -> restartInTurn(fault);
-            case CORRUPT_DISK, POWER_FAILURE -> replicas(fault, replica -> restart(replica, true));
+            case POWER_FAILURE -> replicas(fault, replica -> powerOn(replica, fault.strength()));
+            case CORRUPT_DISK -> replicas(fault, replica -> restart(replica, true));
             case HUNG_SERVICE -> replicas(fault, SimReplica::resumeService);
             case DIVERGENCE -> {} // The replica has to repair itself.
             case WRONG_PREDICTIONS -> setOutlook(fault, ErraticPredictor.Outlook.RIGHT);
@@ -291,6 +292,16 @@ public final class FaultInjector {
                 });
             }
         }
+    }
+
+    /** Unless {@code failingOperation} is 0, the power fails once more at that disk operation of the start. */
+    private void powerOn(SimReplica replica, int failingOperation) {
+        if (failingOperation > 0 && !replica.isUp()) {
+            replica.disk().crashAfter(failingOperation - 1);
+            restart(replica, true);
+            replica.disk().crashNever();
+        }
+        restart(replica, true);
     }
 
     private void restart(SimReplica replica, boolean withDisk) {

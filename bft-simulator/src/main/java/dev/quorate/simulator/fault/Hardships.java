@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
@@ -77,10 +78,16 @@ public final class Hardships {
         limits = vary(limits, Limit.MAX_BATCH_BYTES, 0.2, List.of(1, 400, 2_000));
         limits = vary(limits, Limit.WHOLE_REPLY_BYTES, 0.3, List.of(0, 1, 1 << 20));
         limits = vary(limits, Limit.MAX_CLOCK_SKEW, 0.2, List.of(2_000, 60_000, 3_600_000));
+        if (mild.hasLargeRequests() && mild.byzantineClients() > 0) {
+            // A faulty primary can then fill a window with a few batches.
+            limits = vary(limits, Limit.MAX_BATCH_REQUESTS, 0.4, List.of(32));
+        }
         if (service.predicts()) {
             limits = vary(limits, Limit.MAX_PREDICTION_BYTES, 0.5, List.of(0, Long.BYTES, 64));
         }
-        if (service.maxPaddingBytes() > 0) {
+        if (service.maxPaddingBytes() > Limit.MAX_RESULT_BYTES.defaultValue()) {
+            limits = limits.with(Limit.MAX_RESULT_BYTES, 2 * service.maxPaddingBytes());
+        } else if (service.maxPaddingBytes() > 0) {
             limits = vary(limits, Limit.MAX_RESULT_BYTES, 0.7, List.of(service.maxPaddingBytes() * 3 / 4));
             int least = limits.get(Limit.MAX_RESULT_BYTES) + Limits.RESULT_OVERHEAD;
             limits =
@@ -112,23 +119,36 @@ public final class Hardships {
         Randomness random = seed.stream("swarm: service");
         boolean predicts = random.chance(0.2);
         int padding = random.chance(0.1) ? random.pick(List.of(2_000, 12_000, 40_000)) : 0;
+        boolean freezes = random.chance(0.1) && mild.stateParts() == 0;
+        if (random.chance(0.01) && mild.replicas() <= 4) {
+            padding = ServiceRunner.PORTION_BYTES;
+        }
         boolean diverges = divergences();
         if (predicts) {
             wrongPredictions();
         }
-        return new ServicePlan(predicts || diverges, predicts, padding);
+        return new ServicePlan(predicts || diverges || freezes, predicts, freezes, padding);
     }
 
     /** Returns whether there are any. */
     private boolean divergences() {
         Randomness random = seed.stream("swarm: divergences");
         Optional<Peer> victim = random.chance(0.3) ? victim(random) : Optional.empty();
-        victim.ifPresent(one -> {
-            for (int times = random.between(1, 3); times > 0; times--) {
-                add(Fault.Kind.DIVERGENCE, List.of(one), duration(random), random.between(1, 2), random);
-            }
-        });
+        for (int times = victim.isPresent() ? random.between(1, 3) : 0; times > 0; times--) {
+            diverge(List.of(victim.get()), random);
+        }
         return victim.isPresent();
+    }
+
+    /** In the middle of its work. Often it also crashes, before it has noticed or during the repair. */
+    private void diverge(List<Peer> victim, Randomness random) {
+        int commits = (int) random.skewed(1, 60);
+        add(Fault.Kind.DIVERGENCE, victim, random.between(1, 2), Trigger.Moment.COMMITS, commits, random);
+        if (random.chance(0.25)) {
+            add(Fault.Kind.CRASH, victim, 0, Trigger.Moment.COMMITS, commits + random.between(1, 8), random);
+        } else if (random.chance(0.3)) {
+            add(Fault.Kind.CRASH, victim, 0, Trigger.Moment.NOTICES_DIVERGENCE, 1, random);
+        }
     }
 
     private void wrongPredictions() {
@@ -201,6 +221,13 @@ public final class Hardships {
 
     private long duration(Randomness random) {
         return random.skewed(50 * MILLI, 2 * mild.faultPhaseNanos());
+    }
+
+    private void add(
+            Fault.Kind kind, List<Peer> group, int strength, Trigger.Moment moment, int occurrence, Randomness random) {
+        Trigger trigger = new Trigger(moment, occurrence, random.skewed(MILLI / 100, 10 * MILLI), true);
+        faults.add(new Fault(
+                faults.size(), kind, 0, random.skewed(2 * MILLI, 500 * MILLI), group, strength, Optional.of(trigger)));
     }
 
     private void add(Fault.Kind kind, List<Peer> group, long duration, int strength, Randomness random) {

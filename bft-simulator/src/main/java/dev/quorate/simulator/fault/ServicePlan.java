@@ -5,9 +5,10 @@ package dev.quorate.simulator.fault;
  *
  * @param erratic whether faults can make it diverge or predict wrongly
  * @param predicts whether it is a {@link dev.quorate.core.PredictingService}; only an erratic one is
+ * @param freezes whether it writes its snapshots while it goes on; only an erratic one does
  * @param maxPaddingBytes up to how many bytes it appends to some results; 0 for none
  */
-public record ServicePlan(boolean erratic, boolean predicts, int maxPaddingBytes) {
+public record ServicePlan(boolean erratic, boolean predicts, boolean freezes, int maxPaddingBytes) {
     /** The service as it is. */
-    public static final ServicePlan PLAIN = new ServicePlan(false, false, 0);
+    public static final ServicePlan PLAIN = new ServicePlan(false, false, false, 0);
 }

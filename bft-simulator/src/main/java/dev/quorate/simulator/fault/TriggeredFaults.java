@@ -86,15 +86,17 @@ final class TriggeredFaults {
                 moment,
                 (int) random.skewed(1, FREQUENT.contains(moment) ? 60 : 6),
                 random.chance(0.5) ? 0 : random.skewed(MILLI / 100, 30 * MILLI),
-                kind.loses() || random.chance(0.6));
-        int strength = kind == Fault.Kind.TORN_WRITE ? random.below(6) : 0;
+                random.chance(0.6));
+        int strength = kind == Fault.Kind.TORN_WRITE || kind == Fault.Kind.POWER_FAILURE ? random.below(6) : 0;
         long duration = random.skewed(2 * MILLI, 1_500 * MILLI);
         return new Fault(index, kind, 0, duration, group(kind, trigger), strength, Optional.of(trigger));
     }
 
     private List<Peer> group(Fault.Kind kind, Trigger trigger) {
-        if (trigger.hitsOnlySubject()) {
-            return kind.loses() ? forgetful : withSpares;
+        if (kind.loses()) {
+            return forgetful;
+        } else if (trigger.hitsOnlySubject()) {
+            return withSpares;
         }
         boolean hitsAll = !kind.isOfNetwork() && random.chance(0.5);
         return hitsAll ? replicas : random.shuffled(replicas).subList(0, random.between(1, replicas.size()));

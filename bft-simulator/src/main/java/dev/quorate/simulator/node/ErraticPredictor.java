@@ -31,8 +31,8 @@ public final class ErraticPredictor extends ErraticService implements Predicting
     }
 
     /** @param maxBytes the cluster's {@code maxPredictionBytes} */
-    public ErraticPredictor(ReplicatedService service, int maxBytes) {
-        super(service);
+    public ErraticPredictor(ReplicatedService service, boolean freezes, int maxBytes) {
+        super(service, freezes);
         this.maxBytes = maxBytes;
     }
 

@@ -5,12 +5,16 @@ import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateView;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** Wraps a service so that faults can corrupt its state. Only a restore of a right state repairs it. */
 public class ErraticService implements ReplicatedService {
     private final ReplicatedService service;
+    private final boolean freezes;
     private Corruption corruption = Corruption.NONE;
 
     /** What is wrong with the state. */
@@ -22,7 +26,9 @@ public class ErraticService implements ReplicatedService {
         VISIBLE
     }
 
-    public ErraticService(ReplicatedService service) {
+    /** @param freezes whether its snapshots are written while it goes on */
+    public ErraticService(ReplicatedService service, boolean freezes) {
+        this.freezes = freezes;
         this.service = service;
     }
 
@@ -53,6 +59,18 @@ public class ErraticService implements ReplicatedService {
     public void snapshot(SnapshotWriter out) throws IOException {
         service.snapshot(out);
         out.writeUTF(corruption.name());
+    }
+
+    @Override
+    public Optional<StateView> freeze() throws IOException {
+        if (!freezes) {
+            return Optional.empty();
+        }
+        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        try (SnapshotWriter out = new SnapshotWriter(copy)) {
+            snapshot(out);
+        }
+        return Optional.of(copy::writeTo);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
@@ -153,15 +152,16 @@ public final class ReplicaWatch {
                 requests.add(done.request());
             }
         }
-        List<Operation> given = executions.take(executed.sequenceNumber());
-        driver.show(new Observation.Executed(
-                driver.now(),
-                machine,
-                executed.sequenceNumber(),
-                requests,
-                OperationsDigest.of(given),
-                given,
-                executed.results()));
+        executions
+                .add(executed, requests)
+                .ifPresent(batch -> driver.show(new Observation.Executed(
+                        driver.now(),
+                        machine,
+                        executed.sequenceNumber(),
+                        batch.requests(),
+                        OperationsDigest.of(batch.given()),
+                        batch.given(),
+                        batch.results())));
     }
 
     private void sampleStatus() {

@@ -25,7 +25,7 @@ public enum Situation {
     // --- view changes
     VIEW_CHANGES_FAIL("replica leaves for three views without entering one"),
     VIEW_SKIPPED("replica skips a view"),
-    VIEW_CHANGE_MISSED("replica enters a view that it has not left for"),
+
     PRIMARIES_WRAP("view numbers pass n, so that a former primary leads again"),
     COMMIT_AFTER_LEAVING("replica learns of a commit after it has left its view"),
     VOTED_IN_TWO_VIEWS("batch is voted for in two views"),
@@ -44,7 +44,7 @@ public enum Situation {
     PAST_SENT("replica passes on a message of an earlier epoch", MINBFT),
     WINDOW_FULL("replica has used up its window"),
     CHECKPOINTS_STALL("replica reports that no checkpoint becomes stable"),
-    TRANSFER_SUPERSEDED("state transfer turns to a newer checkpoint"),
+    TRANSFER_OVERTAKEN("newer checkpoint becomes stable during a state transfer"),
     TRANSFER_SPANS_VIEWS("replica changes its view during a state transfer"),
     LARGE_STATE_FETCHED("replica has fetched a state of many parts"),
     LONG_BACKLOG("replica resumes when much has piled up"),

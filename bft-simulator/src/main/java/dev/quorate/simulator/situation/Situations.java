@@ -60,7 +60,7 @@ public final class Situations {
     public void noticed(ReplicaId machine, Notice notice) {
         Standing replica = at(machine);
         if (notice instanceof Notice.StateTransferStarted) {
-            replica.reaches(Situation.TRANSFER_SUPERSEDED, replica.transfers);
+
             replica.transfers = true;
         } else if (notice instanceof Notice.StateTransferFinished) {
             replica.reaches(Situation.DIVERGENCE_REPAIRED, replica.diverged);
@@ -74,6 +74,8 @@ public final class Situations {
                     Situation.REJOINS_MEET, replica.rejoiner != null && !replica.rejoiner.equals(rejoin.replica()));
             replica.rejoiner = rejoin.replica();
         } else {
+            replica.reaches(
+                    Situation.TRANSFER_OVERTAKEN, replica.transfers && notice instanceof Notice.CheckpointStable);
             replica.reaches(Situation.WRONG_STATE_NAMED, notice instanceof Notice.WrongState);
             replica.reaches(Situation.CHECKPOINTS_STALL, notice instanceof Notice.CheckpointsStall);
             replica.reaches(Situation.ORDERLY_STOP, notice instanceof Notice.ReadyToStop);

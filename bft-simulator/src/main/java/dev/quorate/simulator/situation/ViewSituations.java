@@ -67,9 +67,6 @@ final class ViewSituations {
             replica.reaches(Situation.TRANSFER_SPANS_VIEWS, replica.transfers && replica.view != null);
             replica.view = left.target();
         } else if (notice instanceof Notice.ViewEntered entered) {
-            replica.reaches(
-                    Situation.VIEW_CHANGE_MISSED,
-                    replica.view != null && entered.view().compareTo(replica.view) > 0);
             replica.reaches(Situation.PRIMARIES_WRAP, entered.view().number() >= replica.config.n());
             replica.view = entered.view();
             replica.viewsLeft = 0;

@@ -1,5 +1,7 @@
 package dev.quorate.simulator.fault;
 
+import dev.quorate.simulator.check.Observation;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limits;
@@ -115,6 +117,49 @@ final class FaultInjectorTest {
         everybodySendsToEverybody();
 
         assertThat(seen).hasSize(REPLICAS * (REPLICAS - 1) - 1).doesNotContain("replica 2 hears replica 1");
+    }
+
+    @Test
+    void aLinkThatIsBrokenForEverOutlastsTheHealing() {
+        begin(Fault.Kind.ONE_WAY_LINK, Fault.FOR_EVER, 0, 1, 2);
+        begin(Fault.Kind.PARTITION, 10 * SECOND, 0, 1);
+        runFor(SECOND);
+        injector.heal();
+        injector.disarm();
+        everybodySendsToEverybody();
+
+        assertThat(seen).contains("replica 1 hears replica 2").doesNotContain("replica 2 hears replica 1");
+    }
+
+    @Test
+    void aTriggeredFaultHitsTheReplicaThatReachesItsMomentEvenAfterTheHealing() {
+        armPartitionAtSecondEpochEntered();
+        injector.heal();
+        entersEpoch(0);
+        entersEpoch(3);
+        entersEpoch(0);
+        everybodySendsToEverybody();
+
+        assertThat(seen).contains("replica 1 hears replica 0").doesNotContain("replica 1 hears replica 3");
+    }
+
+    @Test
+    void aDisarmedTriggerDoesNotFire() {
+        armPartitionAtSecondEpochEntered();
+        injector.disarm();
+        entersEpoch(0);
+        entersEpoch(3);
+
+        assertThat(world.coverage().of("fault: partition")).isZero();
+    }
+
+    private void armPartitionAtSecondEpochEntered() {
+        Trigger trigger = new Trigger(Trigger.Moment.ENTERS_EPOCH, 2, 0, true);
+        injector.schedule(new Fault(0, Fault.Kind.PARTITION, 0, 100 * SECOND, everybody, 0, Optional.of(trigger)));
+    }
+
+    private void entersEpoch(int replica) {
+        world.show(new Observation.InEpoch(world.now(), new ReplicaId(replica), world.members().config()));
     }
 
     @Test
