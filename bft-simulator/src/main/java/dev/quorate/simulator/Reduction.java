@@ -92,7 +92,8 @@ public record Reduction(
                 plan.pipeline(),
                 plan.maxThinkNanos(),
                 plan.abandonment(),
-                plan.callsAtEpochEnds());
+                plan.callsAtEpochEnds(),
+                plan.attentive());
     }
 
     /** A faulty replica stays one of the faulty, even if it does nothing wrong any more. */

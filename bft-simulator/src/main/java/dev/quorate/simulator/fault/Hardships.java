@@ -10,6 +10,7 @@ import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.network.LinkConditions;
+import dev.quorate.simulator.node.ClientPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,14 @@ public final class Hardships {
         brokenLinks();
         faults.addAll(TriggeredFaults.draw(seed, mild, faults));
         LinkConditions healed = healed();
-        return mild.with(limits(service, healed), healed, service, faulty, faults);
+        return mild.with(limits(service, healed), healed, clients(), service, faulty, faults);
+    }
+
+    private List<ClientPlan> clients() {
+        Randomness random = seed.stream("swarm: attentive clients");
+        return mild.clients().stream()
+                .map(client -> random.chance(0.5) ? client.withAttention() : client)
+                .toList();
     }
 
     /** Two in five liars also improvise, and half of those do nothing else. */

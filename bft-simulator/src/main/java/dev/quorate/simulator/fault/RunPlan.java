@@ -67,7 +67,12 @@ public record RunPlan(
 
     /** The same run in a harsher world. */
     RunPlan with(
-            Limits limits, LinkConditions healed, ServicePlan service, List<FaultyReplica> faulty, List<Fault> faults) {
+            Limits limits,
+            LinkConditions healed,
+            List<ClientPlan> clients,
+            ServicePlan service,
+            List<FaultyReplica> faulty,
+            List<Fault> faults) {
         return new RunPlan(
                 protocol,
                 signatureScheme,

@@ -183,6 +183,7 @@ public final class Strategies {
                 fillsQuota ? 1 : drawn.pipeline(),
                 isDrawn ? random.skewed(MILLI, 20 * MILLI) : drawn.maxThinkNanos(),
                 drawn.abandonment(),
-                random.chance(0.5));
+                random.chance(0.5),
+                drawn.attentive());
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.simulator.node;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
@@ -24,12 +25,14 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.situation.Situation;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Drives the production state machine of one session of a correct client. */
 public final class ClientDriver {
@@ -48,6 +51,8 @@ public final class ClientDriver {
     private final Set<Long> changes = new HashSet<>();
 
     private Optional<RequestId> lastSubmitted = Optional.empty();
+    private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
+    private boolean gathers;
     private boolean closed;
 
     /** Is told how invocations end. */
@@ -83,7 +88,34 @@ public final class ClientDriver {
     /** Asks for an operation; {@code ticket} names the invocation. */
     public void invoke(long ticket, Bytes operation) {
         world.show(new Observation.Invoked(world.now(), client, session, ticket, operation));
-        handle(new ClientEvent.Invoke(ticket, operation));
+        if (gathers) {
+            gathered.add(new ClientEvent.Invoke(ticket, operation));
+        } else {
+            handle(new ClientEvent.Invoke(ticket, operation));
+        }
+    }
+
+    /** Hands the invocations that {@code calls} makes to the protocol together, so that one signature covers them. */
+    void together(Runnable calls) {
+        gathers = true;
+        calls.run();
+        gathers = false;
+        flush();
+    }
+
+    private void flush() {
+        if (!gathered.isEmpty()) {
+            ClientEvent all = new ClientEvent.InvokeAll(List.copyOf(gathered));
+            gathered.clear();
+            handle(all);
+        }
+    }
+
+    /** Tells the protocol about its connection to a machine, if that is a replica which it knows. */
+    void tell(Peer machine, Function<ReplicaId, ClientEvent> news) {
+        if (places.memberAt(machine).orElse(null) instanceof Peer.OfReplica replica) {
+            handle(news.apply(replica.id()));
+        }
     }
 
     /**
@@ -102,6 +134,7 @@ public final class ClientDriver {
 
     /** Asks for an operation that only reads; {@code ticket} names the invocation. */
     public void read(long ticket, Bytes operation) {
+        flush();
         world.show(new Observation.Invoked(world.now(), client, session, ticket, operation));
         handle(new ClientEvent.Read(ticket, operation));
     }

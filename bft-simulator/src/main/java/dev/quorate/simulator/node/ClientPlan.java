@@ -10,6 +10,7 @@ package dev.quorate.simulator.node;
  * @param maxThinkNanos the longest pause between a result and the next invocation
  * @param abandonment the share of sessions that end before their invocations do, like those of a client that crashes
  * @param callsAtEpochEnds whether a busy session makes another call right after an epoch has ended, before any result comes
+ * @param attentive whether it tells its sessions of lost connections and signs calls together, as production's driver does
  */
 public record ClientPlan(
         int operations,
@@ -18,7 +19,8 @@ public record ClientPlan(
         int pipeline,
         long maxThinkNanos,
         double abandonment,
-        boolean callsAtEpochEnds) {
+        boolean callsAtEpochEnds,
+        boolean attentive) {
     /** A client whose calls all follow results. */
     public ClientPlan(
             int operations,
@@ -27,6 +29,19 @@ public record ClientPlan(
             int pipeline,
             long maxThinkNanos,
             double abandonment) {
-        this(operations, operationsPerSession, concurrentSessions, pipeline, maxThinkNanos, abandonment, false);
+        this(operations, operationsPerSession, concurrentSessions, pipeline, maxThinkNanos, abandonment, false, false);
+    }
+
+    /** The same client, attentive. */
+    public ClientPlan withAttention() {
+        return new ClientPlan(
+                operations,
+                operationsPerSession,
+                concurrentSessions,
+                pipeline,
+                maxThinkNanos,
+                abandonment,
+                callsAtEpochEnds,
+                true);
     }
 }

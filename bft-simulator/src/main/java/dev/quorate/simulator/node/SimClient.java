@@ -2,6 +2,8 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A correct client of a run: opens one session after the other, and has each of them execute operations. */
@@ -194,11 +197,22 @@ public final class SimClient implements SimNetwork.Node {
 
     @Override
     public void reconnected(Peer other) {
-        // Clients say nothing when they are connected again: their timers do.
+        tell(other, ClientEvent.Connected::new);
     }
 
     @Override
     public void disconnected(Peer other) {
-        // Nor when they are not any more.
+        tell(other, ClientEvent.Disconnected::new);
+    }
+
+    /** Other clients rely on their timers. */
+    private void tell(Peer other, Function<ReplicaId, ClientEvent> news) {
+        if (isAttentive()) {
+            List.copyOf(sessions).forEach(session -> session.driver().tell(other, news));
+        }
+    }
+
+    boolean isAttentive() {
+        return plan.attentive();
     }
 }

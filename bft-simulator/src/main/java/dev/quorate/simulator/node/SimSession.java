@@ -45,8 +45,15 @@ final class SimSession implements ClientDriver.Listener {
     }
 
     void start() {
-        for (int i = 0; i < pipeline; i++) {
-            invokeNext();
+        Runnable firstCalls = () -> {
+            for (int i = 0; i < pipeline; i++) {
+                invokeNext();
+            }
+        };
+        if (client.isAttentive()) {
+            driver.together(firstCalls);
+        } else {
+            firstCalls.run();
         }
     }
 

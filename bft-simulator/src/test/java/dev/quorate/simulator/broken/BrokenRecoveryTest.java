@@ -1,20 +1,20 @@
 package dev.quorate.simulator.broken;
 
-import java.util.stream.Collectors;
-import dev.quorate.simulator.node.CoreFactory;
-import dev.quorate.core.smr.Event;
-import dev.quorate.simulator.fault.Fault;
-import dev.quorate.core.Limit;
-import java.util.stream.LongStream;
-import java.util.function.Predicate;
-import dev.quorate.simulator.Reduction;
-import dev.quorate.simulator.fault.RunPlan;
-import java.util.Set;
-import dev.quorate.simulator.Simulation;
-import dev.quorate.core.message.StatePart;
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.message.StatePart;
+import dev.quorate.core.smr.Event;
+import dev.quorate.simulator.Reduction;
+import dev.quorate.simulator.Simulation;
+import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.node.CoreFactory;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 
 /** What a run demands after the faults have healed, it notices when it is missing. */
 final class BrokenRecoveryTest {
@@ -28,7 +28,8 @@ final class BrokenRecoveryTest {
                     return plan.replicas() == 4
                             && plan.changes().isEmpty()
                             && plan.byzantineClients() == 0
-                            && plan.faulty().stream().noneMatch(faulty -> faulty.nature().lies())
+                            && plan.faulty().stream()
+                                    .noneMatch(faulty -> faulty.nature().lies())
                             && fits.test(plan);
                 })
                 .limit(MAX_RUNS);
@@ -53,18 +54,26 @@ final class BrokenRecoveryTest {
 
     @Test
     void aDivergedReplicaThatNeverGetsTheRightStateFailsTheRun() {
-        CoreFactory cores = BrokenCores.ignoring(event -> event instanceof Event.Received received
-                && received.message().message() instanceof StatePart);
+        CoreFactory cores = BrokenCores.ignoring(event ->
+                event instanceof Event.Received received && received.message().message() instanceof StatePart);
 
         assertThat(seeds(plan -> !divergences(plan).isEmpty())
-                        .anyMatch(seed -> failsWith("has not repaired its state", cores, seed, divergences(Simulation.ofRegisters().plan(seed)))))
+                        .anyMatch(seed -> failsWith(
+                                "has not repaired its state",
+                                cores,
+                                seed,
+                                divergences(Simulation.ofRegisters().plan(seed)))))
                 .isTrue();
     }
 
     @Test
     void clientsThatAllGiveUpFailTheRun() {
-        long seed = seeds(plan -> plan.limits().get(Limit.CLIENT_TIMEOUT) == 2_000 && plan.clients().size() == 1).findFirst().orElseThrow();
+        long seed = seeds(plan -> plan.limits().get(Limit.CLIENT_TIMEOUT) == 2_000
+                        && plan.clients().size() == 1)
+                .findFirst()
+                .orElseThrow();
 
-        assertThat(failsWith("nobody got a result", BrokenCores.withoutRepliesOfBackups(), seed, Set.of())).isTrue();
+        assertThat(failsWith("nobody got a result", BrokenCores.withoutRepliesOfBackups(), seed, Set.of()))
+                .isTrue();
     }
 }

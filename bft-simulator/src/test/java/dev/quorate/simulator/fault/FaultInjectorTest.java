@@ -1,7 +1,5 @@
 package dev.quorate.simulator.fault;
 
-import dev.quorate.simulator.check.Observation;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limits;
@@ -10,6 +8,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.SimService;
+import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.kernel.Seed;
@@ -159,7 +158,8 @@ final class FaultInjectorTest {
     }
 
     private void entersEpoch(int replica) {
-        world.show(new Observation.InEpoch(world.now(), new ReplicaId(replica), world.members().config()));
+        world.show(new Observation.InEpoch(
+                world.now(), new ReplicaId(replica), world.members().config()));
     }
 
     @Test
