@@ -18,8 +18,12 @@ final class TraceFile {
 
     private TraceFile() {}
 
+    static BoundedTrace recorder() {
+        return new BoundedTrace(MAX_EVENTS);
+    }
+
     static void write(Simulation simulation, long seed, Path file) throws IOException {
-        BoundedTrace recorder = new BoundedTrace(MAX_EVENTS);
+        BoundedTrace recorder = recorder();
         SimulationResult result = simulation
                 .watchedBy(world -> JournalTrace.record(world, recorder))
                 .run(seed);

@@ -198,6 +198,11 @@ public final class SimulatedUsigs {
         return counter(replica.value(), SECRET, original.durability(), original.lastCounter());
     }
 
+    /** That replica's first counter as it would be after {@code last} messages, for a search that tries several next ones. */
+    public static Usig after(int replica, long last) {
+        return counter(replica, SECRET, UsigDurability.DURABLE, last);
+    }
+
     /** A counter that pretends to be that replica's: nobody believes it. */
     public static Usig forged(int replica) {
         return counter(replica, WRONG_SECRET, UsigDurability.LOG, 0);

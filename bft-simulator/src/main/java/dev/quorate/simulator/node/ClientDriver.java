@@ -9,6 +9,7 @@ import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -137,6 +138,16 @@ public final class ClientDriver {
         flush();
         world.show(new Observation.Invoked(world.now(), client, session, ticket, operation));
         handle(new ClientEvent.Read(ticket, operation));
+    }
+
+    /** A valid message arrived, perhaps for another session. */
+    public void take(Verified<? extends Message> message) {
+        switch (message.message().type()) {
+            case REPLY -> receive(message.as(Reply.class));
+            case READ_REPLY -> receiveRead(message.as(ReadReply.class));
+            case HANDOVER -> follow(message.as(Handover.class));
+            default -> {} // An INSPECTION is none of the protocol's business.
+        }
     }
 
     /** What was read arrived, perhaps for another session. */

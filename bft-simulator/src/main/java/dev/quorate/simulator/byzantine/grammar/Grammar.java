@@ -35,7 +35,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -199,15 +199,15 @@ public final class Grammar {
         return parts.usually(plain, "for another part", List.of(plain + 1, Integer.MAX_VALUE));
     }
 
-    /** Answers a known FETCH-STATE with what another replica has answered, or with something else. */
+    /** Answers a known FETCH-STATE, first one that nobody has answered, with a known part or with something else. */
     private StatePart statePart() {
-        List<FetchState> fetches = new ArrayList<>(
-                parts.said(MessageType.FETCH_STATE, FetchState.class).toList());
-        Collections.reverse(fetches);
-        FetchState asked = choices.pick(fetches);
+        List<StatePart> answers =
+                parts.said(MessageType.STATE_PART, StatePart.class).toList();
+        FetchState asked = choices.pick(parts.said(MessageType.FETCH_STATE, FetchState.class)
+                .sorted(Comparator.comparing(fetch -> answers.stream().anyMatch(known -> known.part() == fetch.part())))
+                .toList());
         List<Bytes> contents = new ArrayList<>();
-        for (StatePart known :
-                parts.said(MessageType.STATE_PART, StatePart.class).toList()) {
+        for (StatePart known : answers) {
             contents.add(known.part() == asked.part() ? 0 : contents.size(), known.content());
         }
         contents.addAll(List.of(Bytes.EMPTY, LIE));

@@ -104,7 +104,9 @@ final class MinBftMessages {
             return choices.pick(parts.scope.positions());
         }
         return choices.pick(Stream.concat(
-                        certificates.states().stream().map(Checkpoint::sequenceNumber),
+                        certificates.states().stream()
+                                .map(Checkpoint::sequenceNumber)
+                                .filter(at -> !at.isAfter(parts.scope.last())),
                         Stream.of(parts.config.epoch().begin()))
                 .distinct()
                 .toList());

@@ -104,7 +104,7 @@ final class Parts {
             return choices.pick(scope.positions());
         }
         long first = scope.positions().get(0).value();
-        long last = scope.positions().get(scope.positions().size() - 1).value();
+        long last = scope.last().value();
         long beyondWindow = first + config.limits().get(Limit.WINDOW);
         return new SequenceNumber(choices.pick(distinctFrom(first, first - 1, last + 1, beyondWindow, (1L << 62) - 1)));
     }

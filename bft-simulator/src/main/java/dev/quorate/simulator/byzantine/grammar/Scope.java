@@ -16,4 +16,8 @@ public record Scope(View view, List<SequenceNumber> positions, long timeMillis, 
     public Scope {
         positions = List.copyOf(positions);
     }
+
+    SequenceNumber last() {
+        return positions.get(positions.size() - 1);
+    }
 }

@@ -1,0 +1,95 @@
+package dev.quorate.simulator.explore;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.SimService;
+import dev.quorate.simulator.crypto.SimulatedUsigs;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.node.Members;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Who takes part in a small world. Parties are numbered: first the replicas, then the clients. Not thread-safe.
+ *
+ * <p>It also reads what they send, so that the search knows what each message is about.
+ */
+final class Cast {
+    static final int CLIENTS = 3;
+    static final Seed SEED = new Seed(0);
+
+    private record Frame(Peer from, Bytes bytes) {}
+
+    final Members members;
+    final CoreFactory cores;
+    final int replicas;
+    /** The party that lies; -1 if there is none. */
+    final int liar;
+
+    private final Map<ClusterConfig, MessageValidator> ofReplicas = new HashMap<>();
+    private final Map<ClusterConfig, MessageValidator> ofClients = new HashMap<>();
+    private final Map<Frame, Letter> letters = new HashMap<>();
+
+    Cast(SmallWorld world, CoreFactory cores) {
+        this.members = world.members();
+        this.cores = cores;
+        this.replicas = members.config().n();
+        this.liar = world.liar().orElse(-1);
+    }
+
+    int size() {
+        return replicas + CLIENTS;
+    }
+
+    boolean isReplica(int party) {
+        return party < replicas;
+    }
+
+    Peer peer(int party) {
+        return isReplica(party)
+                ? new Peer.OfReplica(new ReplicaId(party))
+                : new Peer.OfClient(new ClientId(party - replicas));
+    }
+
+    int party(Peer peer) {
+        return peer instanceof Peer.OfReplica replica
+                ? replica.id().value()
+                : replicas + ((Peer.OfClient) peer).id().value();
+    }
+
+    /** What a party has sent; empty if replicas with that configuration reject it. */
+    Optional<Letter> read(Packet packet, ClusterConfig config) {
+        return Optional.ofNullable(letters.computeIfAbsent(
+                new Frame(packet.from(), packet.frame()),
+                first -> validate(packet, config, false).orElse(null)));
+    }
+
+    /** What production's validator makes of a packet. */
+    Optional<Letter> validate(Packet packet, ClusterConfig config, boolean byClient) {
+        MessageValidator validator = byClient
+                ? ofClients.computeIfAbsent(config, this::clientValidator)
+                : ofReplicas.computeIfAbsent(config, this::replicaValidator);
+        return validator.validate(packet.frame(), packet.from()) instanceof Validation.Accepted accepted
+                ? Optional.of(Letter.of(packet, accepted.message()))
+                : Optional.empty();
+    }
+
+    private MessageValidator replicaValidator(ClusterConfig config) {
+        ReplicaUsig usigs = new SimulatedUsigs(replicas, SEED.stream("usigs")).of(new ReplicaId(0), config);
+        return cores.replica(config, members.replicas().get(0), new SimService(), usigs)
+                .validator();
+    }
+
+    private MessageValidator clientValidator(ClusterConfig config) {
+        return cores.client(config, members.clients().get(0), 1).validator();
+    }
+}

@@ -1,0 +1,196 @@
+package dev.quorate.simulator.explore;
+
+import static dev.quorate.core.message.MessageType.BATCH_BODY;
+import static dev.quorate.core.message.MessageType.COMMITTED;
+import static dev.quorate.core.message.MessageType.FETCH_BATCH;
+import static dev.quorate.core.message.MessageType.FETCH_COMMITTED;
+import static dev.quorate.core.message.MessageType.FETCH_LOG;
+import static dev.quorate.core.message.MessageType.MIN_STATUS;
+import static dev.quorate.core.message.MessageType.REJOIN;
+import static dev.quorate.core.message.MessageType.STABLE;
+import static dev.quorate.core.message.MessageType.STATUS;
+
+import dev.quorate.core.Protocol;
+import dev.quorate.core.View;
+import dev.quorate.core.message.MessageType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The worlds that {@code simulate explore} searches. docs/search.md describes them. */
+public final class SmallWorlds {
+    private static final Input A = new Input.Invoke("put x 1");
+    private static final Input B = new Input.Invoke("add x 2");
+
+    private final Protocol protocol;
+    private final List<SmallWorld> worlds = new ArrayList<>();
+
+    private SmallWorlds(Protocol protocol) {
+        this.protocol = protocol;
+    }
+
+    public static List<SmallWorld> all() {
+        return Stream.of(Protocol.values())
+                .flatMap(protocol -> new SmallWorlds(protocol).make().stream())
+                .toList();
+    }
+
+    private List<SmallWorld> make() {
+        int last = protocol == Protocol.PBFT ? 3 : 2;
+        int[] everybody = IntStream.rangeClosed(0, last).toArray();
+        add("one-view-change", viewChanges(1), everybody);
+        add("two-view-changes", viewChanges(2), everybody);
+        add("crash", crash(), everybody);
+        add("checkpoint", checkpoint(), everybody);
+        add("transfer", transfer(last), 0, 1);
+        add("catch-up", catchUp(last), 0, 1);
+        add("every-type", everyType(), 0, last);
+        add("epoch", epoch(), 1, last);
+        add("epoch-transfer", epochAndTransfer(last), 1);
+        add("rejoin", rejoin(last));
+        add("client", client(), 0, last);
+        return worlds;
+    }
+
+    private void add(String kind, Script script, int... liars) {
+        if (liars.length == 0) {
+            worlds.add(new SmallWorld(kind, OptionalInt.empty(), script, new Depth(1, 0), new Depth(2, 2)));
+        }
+        for (int liar : liars) {
+            worlds.add(new SmallWorld(kind, OptionalInt.of(liar), script, new Depth(1, 0), new Depth(2, 2)));
+        }
+    }
+
+    private Script withTwoRequests() {
+        return new Script(protocol, false).open(1, B).open(0, A);
+    }
+
+    /** Two requests compete for one position, in each view. */
+    private Script viewChanges(int count) {
+        Script script = withTwoRequests().request(0).order();
+        for (int i = 0; i < count; i++) {
+            script.changeView().request(1).order();
+        }
+        return script;
+    }
+
+    /** A replica that has crashed gets the proposals and votes again, and then changes the view. */
+    private Script crash() {
+        return withTwoRequests()
+                .withCrash()
+                .request(0)
+                .order()
+                .again(Script::propose)
+                .changeView()
+                .request(1)
+                .order();
+    }
+
+    /** The view changes while a checkpoint is stable at some replicas. */
+    private Script checkpoint() {
+        return withTwoRequests()
+                .withCrash()
+                .calmly(steps -> steps.request(0).order())
+                .at(2)
+                .request(1)
+                .order()
+                .checkpoint()
+                .at(1, 2)
+                .changeView();
+    }
+
+    /** A replica misses a checkpoint, and catches up. */
+    private Script transfer(int behind) {
+        return withTwoRequests()
+                .withCrash()
+                .calmly(calm -> calm.without(
+                        behind,
+                        steps -> steps.request(0)
+                                .order()
+                                .at(2)
+                                .request(1)
+                                .order()
+                                .checkpoint()))
+                .exchange(1 << behind, STABLE)
+                .fetchState(behind);
+    }
+
+    /** A replica misses a batch, and asks the others for it. */
+    private Script catchUp(int behind) {
+        Script script = withTwoRequests().withCrash();
+        int others = script.replicas() & ~(1 << behind);
+        script.without(behind, steps -> steps.request(0).order());
+        if (protocol == Protocol.MINBFT) {
+            return script.calmly(steps -> steps.tick()
+                            .tick()
+                            .exchange(1 << behind, MIN_STATUS)
+                            .tick())
+                    .exchange(others, FETCH_LOG, MIN_STATUS)
+                    .vote();
+        }
+        return script.calmly(steps ->
+                        steps.tick().tick().exchange(1 << behind, STATUS).tick())
+                .calmly(steps -> steps.exchange(others, FETCH_COMMITTED))
+                .exchange(1 << behind, COMMITTED)
+                .calmly(steps -> steps.exchange(others, FETCH_BATCH))
+                .exchange(1 << behind, BATCH_BODY);
+    }
+
+    /** After a stable checkpoint, the liar sends messages of every type, whether they are due or not. */
+    private Script everyType() {
+        Script script = withTwoRequests()
+                .calmly(steps ->
+                        steps.request(0).order().at(2).request(1).order().checkpoint())
+                .at(3);
+        for (MessageType type : MessageType.values()) {
+            script.offer(type);
+        }
+        return script;
+    }
+
+    /** The liar's REJOIN and a change of the configuration end the same epoch. */
+    private Script epoch() {
+        return rejoinAndChange().vote().at(2).order().checkpoint().beginEpoch(new View(1));
+    }
+
+    /** The same, but one replica misses the last batch of the epoch, and fetches the state. */
+    private Script epochAndTransfer(int behind) {
+        Script script = rejoinAndChange();
+        if (protocol == Protocol.PBFT) {
+            script.vote(); // In MinBFT, the primary's vote and its own have committed the REJOIN already.
+        }
+        return script.without(behind, steps -> steps.calmly(calm -> calm.at(2).order()))
+                .checkpoint()
+                .fetchState(behind)
+                .beginEpoch(new View(1));
+    }
+
+    /** The primary proposes the liar's REJOIN at position 1, and a change at position 2. */
+    private Script rejoinAndChange() {
+        Script script = new Script(protocol, false).openForChange(2).withCrash();
+        return script.exchange(script.replicas(), REJOIN).propose().request(2);
+    }
+
+    /** A replica loses its store after it has voted. Its REJOIN meets a change of the configuration. */
+    private Script rejoin(int amnesic) {
+        Script script = new Script(protocol, false).openForChange(2).withCrash();
+        return script.request(2)
+                .propose()
+                .loseStore(amnesic)
+                .tick()
+                .tick()
+                .exchange(script.replicas(), REJOIN)
+                .vote()
+                .at(2)
+                .order()
+                .checkpoint()
+                .beginEpoch(new View(1));
+    }
+
+    /** One client writes, and reads what it has written without ordering that. */
+    private Script client() {
+        return new Script(protocol, true).open(0, A).request(0).order().reply(0).fastRead(0, "get x");
+    }
+}

@@ -1,0 +1,99 @@
+package dev.quorate.simulator.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.message.FetchState;
+import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.smr.Event;
+import dev.quorate.simulator.broken.BrokenCores;
+import dev.quorate.simulator.broken.BrokenMinParts;
+import dev.quorate.simulator.broken.BrokenParts;
+import dev.quorate.simulator.node.CoreFactory;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The search is worth something only if it finds mistakes. */
+final class SearchTest {
+    static SmallWorld world(String name) {
+        return SmallWorlds.all().stream()
+                .filter(world -> world.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                Arguments.of("pbft/one-view-change/liar-0", BrokenCores.replicas(BrokenParts.MixedVotes::new)),
+                Arguments.of("pbft/one-view-change/liar-1", BrokenCores.replicas(BrokenParts.OneSidedNewView::new)),
+                Arguments.of("minbft/one-view-change/liar-1", BrokenCores.minbft(BrokenMinParts.FewLeft::new)),
+                Arguments.of("minbft/one-view-change/liar-2", BrokenCores.unverifiedUis()),
+                Arguments.of("pbft/client/liar-3", BrokenCores.credulousClients()));
+    }
+
+    @ParameterizedTest(name = "{index}: {0}")
+    @MethodSource("mistakes")
+    void findsAMistake(String world, CoreFactory cores) throws InterruptedException {
+        Exploration result = new Search(world(world), cores).run(new Depth(2, 1));
+
+        assertThat(result.counterexample()).isPresent();
+    }
+
+    @Test
+    void demandsProgressFromTheLastState() throws InterruptedException {
+        CoreFactory loyal = BrokenCores.ignoringMessages(ReqViewChange.class);
+
+        Exploration result = new Search(world("pbft/client/liar-0"), loyal).run(new Depth(0, 0));
+
+        assertThat(result.counterexample().orElseThrow().violation().invariant())
+                .isEqualTo("liveness");
+    }
+
+    @Test
+    void anExceptionIsAViolation() throws InterruptedException {
+        CoreFactory fragile = BrokenCores.ignoring(event -> {
+            if (event instanceof Event.Received received
+                    && received.message().message() instanceof FetchState fetch
+                    && fetch.part() == Integer.MAX_VALUE) {
+                throw new ArithmeticException("overflow");
+            }
+            return false;
+        });
+
+        Exploration result = new Search(world("minbft/every-type/liar-2"), fragile).run(new Depth(1, 0));
+
+        assertThat(result.counterexample().orElseThrow().violation().explanation())
+                .contains("overflow");
+    }
+
+    @Test
+    void crashesBetweenTwoEffects() throws InterruptedException {
+        CoreFactory forgetful = BrokenCores.ignoring(event -> event instanceof Event.Recovered recovered
+                && !recovered.records().isEmpty());
+        SmallWorld world = world("pbft/crash/liar-0");
+
+        assertThat(new Search(world, forgetful).run(new Depth(0, 0)).counterexample())
+                .isEmpty();
+        assertThat(new Search(world, forgetful)
+                        .run(new Depth(2, 1))
+                        .counterexample()
+                        .orElseThrow()
+                        .history()
+                        .play(10_000, cluster -> {}))
+                .anyMatch(event -> event.contains("crashes"));
+    }
+
+    @Test
+    void endsWhenMoreDisturbancesLeadToNoNewState() throws InterruptedException {
+        SmallWorld world = world("minbft/client/liar-2");
+
+        Exploration whole = new Search(world, CoreFactory.PRODUCTION).run(new Depth(Depth.ALL, 0));
+        Exploration shallow = new Search(world, CoreFactory.PRODUCTION).run(new Depth(1, 0));
+
+        assertThat(whole.depth()).isEqualTo(new Depth(Depth.ALL, 0));
+        assertThat(shallow.depth()).isEqualTo(new Depth(1, 0));
+        assertThat(whole.states()).isGreaterThan(shallow.states());
+    }
+}

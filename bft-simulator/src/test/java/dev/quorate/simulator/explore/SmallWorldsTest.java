@@ -1,0 +1,54 @@
+package dev.quorate.simulator.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.simulator.node.CoreFactory;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The search that the gate runs, and the proof that each world does what its description says. */
+final class SmallWorldsTest {
+    static List<SmallWorld> worlds() {
+        return SmallWorlds.all();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("worlds")
+    void everyHistoryHolds(SmallWorld world) throws InterruptedException {
+        Exploration result = new Search(world, CoreFactory.PRODUCTION).run(world.quickDepth());
+
+        assertThat(result.counterexample().map(Counterexample::violation))
+                .as("bft-simulator/simulate explore %s", world)
+                .isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("worlds")
+    void theRoundsReachWhatTheWorldIsAbout(SmallWorld world) {
+        List<String> rounds = new Search(world, CoreFactory.PRODUCTION)
+                .undisturbed().play(10_000, cluster -> {}).stream()
+                        .takeWhile(event -> !event.contains("is timely from now on"))
+                        .toList();
+
+        for (String goal : goals(world.family().replaceAll(".*/", ""))) {
+            assertThat(rounds).as(goal).anyMatch(event -> event.matches(".*" + goal + ".*"));
+        }
+    }
+
+    private static List<String> goals(String kind) {
+        return switch (kind) {
+            case "one-view-change", "crash" -> List.of("RequestExecuted", "Commit\\[.*view=view 1");
+            case "two-view-changes" -> List.of("RequestExecuted", "Commit\\[.*view=view 2");
+            case "checkpoint" -> List.of("CheckpointStable", "ViewEntered\\[view=view 1");
+            case "transfer" -> List.of("StateTransferFinished");
+            case "catch-up" -> List.of("replica [0-9] receives from replica [0-9]: Fetch", "RequestExecuted");
+            case "every-type" -> List.of("CheckpointStable");
+            case "epoch" -> List.of("RejoinExecuted", "RequestExecuted\\[request=client 2", "ViewEntered");
+            case "epoch-transfer" -> List.of("RejoinExecuted", "StateTransferStarted", "ViewEntered");
+            case "rejoin" -> List.of("batch \\w+ with a REJOIN", "RequestExecuted\\[request=client 2", "ViewEntered");
+            case "client" -> List.of("client 0 receives .*: Reply.*#1,", "client 0 receives .*: ReadReply");
+            default -> throw new AssertionError("say what the world " + kind + " is about");
+        };
+    }
+}
