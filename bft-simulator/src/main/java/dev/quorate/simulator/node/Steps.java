@@ -37,6 +37,7 @@ final class Steps {
     private final Deque<Item> unwritten = new ArrayDeque<>();
 
     private boolean halted;
+    private long clockMillis = -1;
 
     Steps(ReplicaId machine, ReplicaWatch.Driver driver) {
         this.machine = machine;
@@ -44,6 +45,9 @@ final class Steps {
     }
 
     void handled(Event event, List<Effect> effects) {
+        if (repeatsClock(event) && effects.isEmpty()) {
+            return; // Such events are frequent, and tell the checkers nothing.
+        }
         if (!(event instanceof Event.Recovered)) {
             waiting.add(new Item(event));
         }
@@ -58,6 +62,19 @@ final class Steps {
             }
         }
         showWhatIsDue();
+    }
+
+    /** Whether an event only reports the same time as the last one that reported a time. */
+    private boolean repeatsClock(Event event) {
+        long before = clockMillis;
+        if (event instanceof Event.ClockRead clock) {
+            clockMillis = clock.wallClockMillis();
+        } else if (event instanceof Event.Drained drained) {
+            clockMillis = drained.wallClockMillis();
+        } else {
+            return false;
+        }
+        return clockMillis == before;
     }
 
     private static boolean isShown(Effect effect) {

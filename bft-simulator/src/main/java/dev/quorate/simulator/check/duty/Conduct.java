@@ -7,9 +7,9 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -34,6 +34,8 @@ final class Conduct {
             new RestartDuty());
 
     private ReplicaRun run;
+    /** The frame of its own that was learned last in this run. Most are stored and then sent at once. */
+    private Bytes lastOwn = Bytes.EMPTY;
 
     Conduct(Facts facts, BiConsumer<Invariant, String> breaches) {
         this.facts = facts;
@@ -46,6 +48,7 @@ final class Conduct {
                 && !memory.amnesic()
                 && run.config.epoch().equals(began.config().epoch());
         run = new ReplicaRun(began, continues, facts, breaches);
+        lastOwn = Bytes.EMPTY;
         for (Duty duty : duties) {
             duty.run = run;
             duty.began(memory);
@@ -127,7 +130,11 @@ final class Conduct {
 
     /** What a replica quotes of others is no evidence for itself: it must have received that. */
     private void learnOwn(Verified<? extends Message> own) {
-        List<Statement> statements = new ArrayList<>(Statement.allIn(own));
+        if (own.frame().equals(lastOwn)) {
+            return;
+        }
+        lastOwn = own.frame();
+        List<Statement> statements = Statement.allIn(own);
         statements.removeIf(statement -> !statement.author().equals(run.self));
         make(own, statements);
         if (!(own.message() instanceof BatchBody)) {

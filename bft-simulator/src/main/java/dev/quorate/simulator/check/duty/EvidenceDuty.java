@@ -36,6 +36,9 @@ final class EvidenceDuty extends Duty {
 
     @Override
     void receives(Verified<? extends Message> received, List<Statement> statements) {
+        if (!run.epoch.isNew(received)) {
+            return;
+        }
         Message message = received.message();
         if (!isOfThisEpoch(received)) {
             run.breaks(Invariant.SOUND_EVIDENCE, "accepts " + message + " of another cluster, epoch or protocol");

@@ -73,7 +73,7 @@ final class Facts {
             if (isRecorded(statement)
                     && author < machines.size()
                     && correctMachines.contains(machines.get(author))
-                    && !of(epoch).made.contains(statement)
+                    && !of(epoch).madeLike(statement).contains(statement)
                     && !hasSharedKey(machines.get(author))) {
                 return Optional.of(statement);
             }
@@ -84,7 +84,7 @@ final class Facts {
     /** A correct replica has stored or sent a statement of its own. */
     void made(Statement statement, long epoch) {
         if (isRecorded(statement)) {
-            of(epoch).made.add(statement);
+            of(epoch).madeLike(statement).add(statement);
         }
     }
 
@@ -92,7 +92,7 @@ final class Facts {
     private static boolean isRecorded(Statement statement) {
         MessageType type = statement.message().type();
         return switch (type) {
-            case COMMIT, COMMITTED, REQ_VIEW_CHANGE, STATUS -> true;
+            case COMMIT, COMMITTED, REQ_VIEW_CHANGE -> true;
             case MIN_PAST -> false;
             default -> type.proof() != MessageType.Proof.CHANNEL;
         };

@@ -47,12 +47,11 @@ record Statement(ReplicaMessage message, long place) {
 
     /** The statements of a message: its own first, then all that it quotes. A client's message has none. */
     static List<Statement> allIn(Verified<? extends Message> verified) {
-        if (!(verified.message() instanceof ReplicaMessage message)) {
-            return List.of();
-        }
         List<Statement> all = new ArrayList<>(2);
-        all.add(of(verified));
-        addQuoted(message, all);
+        if (verified.message() instanceof ReplicaMessage message) {
+            all.add(of(verified));
+            addQuoted(message, all);
+        }
         return all;
     }
 
