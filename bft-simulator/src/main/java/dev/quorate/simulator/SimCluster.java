@@ -325,7 +325,8 @@ final class SimCluster implements Operator.Machines {
             }
             return made.get(config.epoch());
         };
-        inEpoch.apply(world.members().config());
+        made.put(
+                world.members().config().epoch(), outboxes.apply(world.members().config()));
         return inEpoch;
     }
 
