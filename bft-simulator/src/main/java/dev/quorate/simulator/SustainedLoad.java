@@ -75,7 +75,12 @@ final class SustainedLoad {
         long orderingNanos = 0;
         while (world.violation().isEmpty() && !isDone()) {
             long before = executed();
-            cluster.activeClients().forEach(this::keepBusy);
+            // Further batches only have to keep the timers of the backups running, and each one makes a growing store slower.
+            boolean isLight = world.now() >= enoughAt && allWereServed();
+            for (SimClient client : cluster.activeClients()) {
+                boolean isFirst = client.equals(cluster.activeClients().get(0));
+                keepBusy(client, !isLight ? OPERATIONS_IN_ROUND : isFirst ? 1 : 0);
+            }
             runUntil.accept(world.now() + STEP_NANOS);
             if (executed() >= goal) {
                 enoughAt = Math.min(enoughAt, world.now());
@@ -94,24 +99,32 @@ final class SustainedLoad {
 
     private boolean isDone() {
         return cluster.correctReplicas().stream().allMatch(replica -> withinBound.contains(replica.id()))
-                && cluster.activeClients().stream().allMatch(client -> clients.get(client.id()).wasServed);
+                && allWereServed();
     }
 
-    private void keepBusy(SimClient client) {
-        Progress progress = clients.computeIfAbsent(client.id(), id -> new Progress());
+    private boolean allWereServed() {
+        return cluster.activeClients().stream().allMatch(client -> progressOf(client).wasServed);
+    }
+
+    private Progress progressOf(SimClient client) {
+        return clients.computeIfAbsent(client.id(), id -> new Progress());
+    }
+
+    private void keepBusy(SimClient client, int operations) {
+        Progress progress = progressOf(client);
         if (client.requestsLeft() < progress.left || progress.left == 0) {
-            progress.wasServed = progress.left > 0;
+            progress.wasServed |= progress.left > 0;
             progress.sinceNanos = world.now();
         }
-        if (client.isDone()) {
-            client.startLastRound(OPERATIONS_IN_ROUND);
+        if (client.isDone() && operations > 0) {
+            client.startLastRound(operations);
         }
         progress.left = client.requestsLeft();
     }
 
     private Optional<Violation> starved() {
         return cluster.activeClients().stream()
-                .filter(client -> world.now() - clients.get(client.id()).sinceNanos > patienceNanos)
+                .filter(client -> world.now() - progressOf(client).sinceNanos > patienceNanos)
                 .findFirst()
                 .map(client -> Invariant.LIVENESS.violated(
                         client.id() + " got no result for " + patienceNanos / SECOND + " s of sustained load"));

@@ -1,5 +1,7 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.Renewal;
+
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
@@ -27,6 +29,8 @@ import java.util.function.Predicate;
 
 /** A correct client of a run: opens one session after the other, and has each of them execute operations. */
 public final class SimClient implements SimNetwork.Node {
+    private static final int MANY_EPOCHS = 10;
+
     private final World world;
     private final ClientId id;
     private final Peer peer;
@@ -179,7 +183,7 @@ public final class SimClient implements SimNetwork.Node {
             return;
         }
         if (accepted.message().message() instanceof Handover) {
-            epochs.add(accepted.message().as(Handover.class));
+            remember(accepted.message().as(Handover.class));
         }
         for (SimSession session : List.copyOf(sessions)) {
             if (accepted.message().message() instanceof Reply) {
@@ -193,6 +197,18 @@ public final class SimClient implements SimNetwork.Node {
                 }
             }
         }
+    }
+
+    /** Each new session replays these. A renewal includes the ones before it, so a long row of them is cut short. */
+    private void remember(Verified<Handover> end) {
+        if (epochs.size() >= MANY_EPOCHS && isRenewal(end) && isRenewal(epochs.get(epochs.size() - 1))) {
+            epochs.remove(epochs.size() - 1);
+        }
+        epochs.add(end);
+    }
+
+    private static boolean isRenewal(Verified<Handover> end) {
+        return Renewal.decode(end.message().configuration()).isPresent();
     }
 
     @Override
