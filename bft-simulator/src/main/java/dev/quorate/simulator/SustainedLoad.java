@@ -9,12 +9,15 @@ import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.node.SimClient;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * A phase after the faults have healed, in which clients keep calling while faulty replicas go on with their strategies. Each
@@ -39,7 +42,8 @@ final class SustainedLoad {
     /** A STARTS waits for at most three timeouts under each of two faulty primaries, and a clock may run at half speed. */
     private static final int TIMEOUTS_FOR_STORE = 16;
 
-    private static final int MAX_DOUBLINGS = 6;
+    /** A faulty replica can end an epoch every four windows. */
+    private static final long WINDOWS_OF_SHORT_EPOCH = 5;
 
     /** How a client stood at the last step, and since when. */
     private static final class Progress {
@@ -55,7 +59,7 @@ final class SustainedLoad {
     /** The replicas whose stores have been within the bound since enough was ordered. */
     private final Set<ReplicaId> withinBound = new TreeSet<>();
 
-    /** @param patienceNanos how long a client may wait for a result, and a store may stay above the bound */
+    /** @param patienceNanos how long a client may wait for a result */
     SustainedLoad(World world, SimCluster cluster, long patienceNanos) {
         this.world = world;
         this.cluster = cluster;
@@ -75,7 +79,8 @@ final class SustainedLoad {
         long orderingNanos = 0;
         while (world.violation().isEmpty() && !isDone()) {
             long before = executed();
-            // Further batches only have to keep the timers of the backups running, and each one makes a growing store slower.
+            // Further batches only have to keep the timers of the backups running, and each one makes a growing store
+            // slower.
             boolean isLight = world.now() >= enoughAt && allWereServed();
             for (SimClient client : cluster.activeClients()) {
                 boolean isFirst = client.equals(cluster.activeClients().get(0));
@@ -133,26 +138,37 @@ final class SustainedLoad {
     /** @param orderingNanos for how long batches have been ordered since there were enough */
     private Optional<Violation> overgrown(long orderingNanos) {
         for (SimReplica replica : cluster.correctReplicas()) {
-            if (replica.storedRecords() <= maxRecords()) {
+            if (records(replica) <= maxRecords()) {
                 withinBound.add(replica.id());
             } else if (!withinBound.contains(replica.id()) && orderingNanos > storePatienceNanos()) {
                 return Optional.of(Invariant.BOUNDED_STORE.violated(
                         "for " + orderingNanos / 1_000_000 + " ms in which batches were ordered, " + replica.id()
                                 + " had more than " + maxRecords() + " records in its store, and now has "
-                                + replica.storedRecords()));
+                                + records(replica)));
             }
         }
         return Optional.empty();
     }
 
-    /** Each suspicion may have doubled the view timeout. */
+    /** While one short epoch follows another, what crosses their ends counts, too. */
+    private static int records(SimReplica replica) {
+        boolean isYoung = replica.config()
+                .filter(config -> !config.epoch().isFirst())
+                .map(config -> config.epoch()
+                        .begin()
+                        .plus(WINDOWS_OF_SHORT_EPOCH * config.limits().get(Limit.WINDOW)))
+                .filter(end -> end.isAfter(replica.status().orElseThrow().executed()))
+                .isPresent();
+        return Math.max(replica.storedRecords(), isYoung ? replica.inheritedRecords() : 0);
+    }
+
     private long storePatienceNanos() {
-        int suspicions = cluster.correctReplicas().stream()
-                .mapToInt(SimReplica::suspicions)
-                .max()
-                .orElse(0);
-        long timeout = cluster.config().limits().period(Limit.VIEW_TIMEOUT).toNanos();
-        return Math.min(patienceNanos, TIMEOUTS_FOR_STORE * timeout << Math.min(suspicions, MAX_DOUBLINGS));
+        Duration timeout = Stream.concat(
+                        Stream.of(cluster.config().limits().period(Limit.VIEW_TIMEOUT)),
+                        cluster.correctReplicas().stream().map(SimReplica::viewTimeout))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        return TIMEOUTS_FOR_STORE * timeout.toNanos();
     }
 
     /** A replica stores the stream of each member, and the drafts of its own. PBFT stores less. */

@@ -227,6 +227,9 @@ final class EpochRun {
 
     private void startTimer(Effect.StartTimer start) {
         cancel(start.timer());
+        if (start.timer().kind() == TimerId.Kind.VIEW) {
+            replica.waitsForView(start.delay());
+        }
         long delay = (long) (start.delay().toNanos() * replica.clockRate());
         timers.put(
                 start.timer(),

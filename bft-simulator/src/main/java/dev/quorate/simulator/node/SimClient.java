@@ -1,9 +1,8 @@
 package dev.quorate.simulator.node;
 
-import dev.quorate.core.Renewal;
-
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Handover;

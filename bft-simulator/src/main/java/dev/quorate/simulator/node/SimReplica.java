@@ -85,7 +85,8 @@ public final class SimReplica implements SimNetwork.Node {
 
     private double clockRate = 1;
     private int recordsAtDiscard;
-    private int suspicions;
+    private int inheritedRecords;
+    private Duration viewTimeout = Duration.ZERO;
 
     /**
      * A replica that is not started yet.
@@ -155,9 +156,18 @@ public final class SimReplica implements SimNetwork.Node {
         return Math.max(recordsAtDiscard, epoch().map(EpochRun::storedRecords).orElse(0));
     }
 
-    /** How often it has suspected a primary. */
-    public int suspicions() {
-        return suspicions;
+    /** With how many records its state machine began, after a restart or the end of an epoch. */
+    public int inheritedRecords() {
+        return inheritedRecords;
+    }
+
+    /** How long it was ready to wait for the last new view; zero if there was none. The timeout doubles only then. */
+    public Duration viewTimeout() {
+        return viewTimeout;
+    }
+
+    void waitsForView(Duration timeout) {
+        viewTimeout = timeout;
     }
 
     void discarded(int recordsLeft) {
@@ -240,6 +250,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Its process begins an epoch, after a start or after the epoch before. */
     void entered(ClusterConfig config, Event.Recovered first) {
         world.usigs().entered(id, config);
+        inheritedRecords = first.records().size();
         if (first.amnesic() && world.usigs().of(id).durability() == UsigDurability.VOLATILE) {
             world.note(Situation.COUNTER_LOST, id, "has lost the counter of its USIG");
             mayForget = true;
@@ -500,7 +511,6 @@ public final class SimReplica implements SimNetwork.Node {
         if (watched) {
             world.noticed(id, notice);
         }
-        suspicions += notice instanceof Notice.PrimarySuspected ? 1 : 0;
         if (notice instanceof Notice.ReadyToStop) {
             process.closeAfter(0);
         }
