@@ -20,7 +20,7 @@ import java.util.Optional;
  *     by how many hours it is ahead; for {@link Kind#PAUSE} how many microseconds a replica takes for each thing that has
  *     piled up; for {@link Kind#CRASH} how many milliseconds pass between one replica's start and the next one's; for {@link Kind#TORN_WRITE} and {@link Kind#FAILING_DISK} how many writes or syncs still
  *     go well; for {@link Kind#FULL_DISK} how many bytes there is still room for; for {@link Kind#DIVERGENCE} and
- *     {@link Kind#WRONG_PREDICTIONS} the index of the {@link ErraticService.Corruption} or {@link ErraticPredictor.Outlook};
+ *     {@link Kind#WRONG_PREDICTIONS} which {@link ErraticService.Corruption} or {@link ErraticPredictor.Outlook};
  *     for {@link Kind#POWER_FAILURE}
  *     at which disk operation of the next start the power fails again, or 0; else of no meaning
  * @param trigger the event at which it begins; empty if it begins at {@code atNanos}

@@ -25,6 +25,16 @@ public final class FaultInjector {
     /** The share of stops in which the replica is closed, and does not crash. */
     private static final double ORDERLY_STOPS = 0.25;
 
+    /** By the fault's strength, from 1. */
+    private static final List<ErraticService.Corruption> CORRUPTIONS =
+            List.of(ErraticService.Corruption.SILENT, ErraticService.Corruption.VISIBLE);
+
+    /** By the fault's strength, from 1. */
+    private static final List<ErraticPredictor.Outlook> WRONG_OUTLOOKS = List.of(
+            ErraticPredictor.Outlook.DIFFERENT,
+            ErraticPredictor.Outlook.UNAVAILABLE,
+            ErraticPredictor.Outlook.TOO_LONG);
+
     private final World world;
     private final List<Peer> everybody;
     private final Function<Peer, Optional<SimReplica>> replicaOf;
@@ -157,10 +167,8 @@ public final class FaultInjector {
             }
             case HUNG_SERVICE -> replicas(fault, SimReplica::hangService);
             case DIVERGENCE ->
-                replicas(
-                        fault,
-                        replica -> replica.health().corrupt(ErraticService.Corruption.values()[fault.strength()]));
-            case WRONG_PREDICTIONS -> setOutlook(fault, ErraticPredictor.Outlook.values()[fault.strength()]);
+                replicas(fault, replica -> replica.health().corrupt(CORRUPTIONS.get(fault.strength() - 1)));
+            case WRONG_PREDICTIONS -> setOutlook(fault, WRONG_OUTLOOKS.get(fault.strength() - 1));
         }
     }
 
