@@ -58,6 +58,7 @@ final class Conduct {
             make(record, statements);
             learn(record, statements);
         }
+        run.knows.endRecovery();
     }
 
     void handled(Event event) {

@@ -95,6 +95,13 @@ final class Knowledge {
         at(proposal.at()).recovered.add(proposal);
     }
 
+    /** PBFT: all records are read. What has prepared by these counts with the replica's own COMMIT. */
+    void endRecovery() {
+        for (Position position : positions.values()) {
+            position.recovered.stream().filter(this::isPrepared).forEach(ballot -> position.commits.add(ballot, self));
+        }
+    }
+
     /** MinBFT: a vote counts only once its turn has come. */
     void addHandled(CertifiedStream.Entry vote) {
         at(vote.ballot.orElseThrow().at()).handledVotes.add(vote);
@@ -132,11 +139,6 @@ final class Knowledge {
     /** What is proven committed at a position. Proofs by votes come first. */
     List<Decision> decisions(SequenceNumber at) {
         Position position = at(at);
-        for (Ballot ballot : position.recovered) {
-            if (isPrepared(ballot)) {
-                position.commits.add(ballot, self);
-            }
-        }
         List<Decision> decisions = new ArrayList<>(1);
         for (Ballot ballot : position.commits.values()) {
             if (position.commits.count(ballot) >= quorums.q()) {
