@@ -18,7 +18,10 @@ final class Reactions {
     /** A choice, and the state that it leads to. */
     record Option(Move.Choice choice, Local state) {}
 
+    private record Live(Stage stage, Party party, Local state) {}
+
     private final Cast cast;
+    private final Map<Integer, Live> lastLive = new HashMap<>();
     private final Map<Long, Local> states = new HashMap<>();
     /** The state after each of some inputs, by the state before and these inputs. */
     private final Map<Long, List<Local>> steps = new HashMap<>();
@@ -85,7 +88,7 @@ final class Reactions {
     }
 
     private List<Input.Crash> crashPoints(Local from, List<Input> inputs) {
-        ReplicaParty replica = (ReplicaParty) from.replayOn(new Stage(cast, 1));
+        ReplicaParty replica = (ReplicaParty) bring(from).party();
         long operations = replica.diskOperations();
         long sends = replica.sends();
         inputs.forEach(replica::apply);
@@ -121,9 +124,9 @@ final class Reactions {
 
     /** The states after {@code least} of the inputs, and after each further one. */
     private List<Local> compute(Local from, Round round, List<Input> inputs, int least) {
-        Stage stage = new Stage(cast, 1);
-        Party party = from.replayOn(stage);
-        stage.enter(round.index);
+        Live live = bring(from);
+        Party party = live.party();
+        live.stage().enter(round.index);
         long[] prints = new long[inputs.size()];
         Map<Long, Local> fullest = new HashMap<>();
         for (int i = 0; i < inputs.size(); i++) {
@@ -139,7 +142,22 @@ final class Reactions {
             }
         }
         states.putAll(fullest);
+        Local last = fullest.get(prints[prints.length - 1]);
+        if (last != null) {
+            lastLive.put(from.party(), new Live(live.stage(), party, last));
+        }
         return Arrays.stream(prints).skip(least - 1L).mapToObj(states::get).toList();
+    }
+
+    /** A party in this state. The next round usually goes on from the state that was computed last, which needs no replay. */
+    @SuppressWarnings("ReferenceEquality") // The very inputs that stand for the state.
+    private Live bring(Local state) {
+        Live last = lastLive.get(state.party());
+        if (last != null && last.state() == state) {
+            return lastLive.remove(state.party());
+        }
+        Stage stage = new Stage(cast, 1);
+        return new Live(stage, state.replayOn(stage), state);
     }
 
     private static boolean survives(Party party, Input input, boolean mustRun) {
