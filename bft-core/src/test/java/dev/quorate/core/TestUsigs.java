@@ -91,6 +91,7 @@ public final class TestUsigs {
         private final int replica;
         private long epoch;
         private long last;
+        private boolean isFull;
         private UsigDurability durability = UsigDurability.VOLATILE;
 
         private Counter(int replica, long epoch) {
@@ -110,6 +111,11 @@ public final class TestUsigs {
         public Counter durable() {
             durability = UsigDurability.DURABLE;
             return this;
+        }
+
+        /** Whether it has no room for another identifier. */
+        public void setFull(boolean full) {
+            isFull = full;
         }
 
         /** Starts a new epoch. */
@@ -156,7 +162,7 @@ public final class TestUsigs {
 
         @Override
         public int maxUnconfirmed() {
-            return Integer.MAX_VALUE;
+            return isFull ? 0 : Integer.MAX_VALUE;
         }
 
         @Override

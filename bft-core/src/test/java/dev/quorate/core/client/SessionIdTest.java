@@ -6,6 +6,7 @@ import static dev.quorate.core.message.RequestId.QUESTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.View;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
@@ -126,5 +127,15 @@ class SessionIdTest {
 
         client.invokes(bound, "a").startsTimer(-bound, 10_000).nothingElse();
         client.invokes(0, "a").fails(0, InvocationException.Reason.OVERLOADED).nothingElse();
+    }
+
+    @Test
+    void theFirstTwoRepliesAreEnoughToShowTheView() {
+        ClientSteps client = ClientSteps.beforeItsSessionIsOpen();
+        client.regains(0).whatever();
+
+        client.replies(1, 5, 1, "A").replies(2, 5, 1, "A");
+
+        assertThat(client.client().view()).isEqualTo(new View(5));
     }
 }

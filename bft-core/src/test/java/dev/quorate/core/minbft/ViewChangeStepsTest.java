@@ -2,8 +2,12 @@ package dev.quorate.core.minbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.TestUsigs;
+import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchLog;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
@@ -12,8 +16,11 @@ import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -28,6 +35,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -302,5 +310,90 @@ final class ViewChangeStepsTest extends Solo {
         assertThat(proposed)
                 .extracting(MinPrepare::digest)
                 .isEqualTo(Collections.nCopies(4, Batches.nullBatch().digest()));
+    }
+
+    @Test
+    void batchesThatAPrimaryLacksAreFetchedUntilItsViewBegins() {
+        start(2, 5);
+        Verified<MinPrepare> one = prepare(0, 1, batch(1));
+        Verified<MinPrepare> two = prepare(0, 2, batch(2));
+        wish(2, 0, 3, 4);
+        on(commit(1, one), commit(1, two), viewChange(1, 2));
+        assertThat(ticks(1).sent(FetchLog.class)).extracting(FetchLog::from).containsOnly(1L, 2L);
+
+        on(one);
+        assertThat(ticks(1).sent(FetchLog.class)).extracting(FetchLog::from).containsOnly(2L);
+
+        on(begun(beginning(2, 0), 0, 3, 4));
+        assertThat(ticks(1).sent(FetchLog.class)).isEmpty();
+    }
+
+    @Test
+    void batchesBelowTheStableCheckpointAreNoLongerFetched() {
+        start(2, 5);
+        wish(2, 0, 3, 4);
+        on(commit(1, prepare(0, 1, batch(1))), viewChange(1, 2));
+
+        on(stableAt(4));
+        IntStream.of(0, 1, 3)
+                .forEach(id -> on(seal(new Committed(
+                        id(id),
+                        seq(1),
+                        Collections.nCopies(4, Batches.nullBatch().digest())))));
+
+        assertThat(ticks(1).sent(FetchLog.class)).isEmpty();
+    }
+
+    @Test
+    void c4APrimaryThatRestartsInItsViewGoesOnBehindItsLastProposal() {
+        start(1, 3);
+        Verified<MinBegin> begin = begun(beginning(1, 0), 0, 2);
+        on(begin);
+        Verified<MinViewChange> left = last(MinViewChange.class);
+        Verified<Request> request = cluster.keys.request(cluster.first, 1, Bytes.EMPTY);
+        on(request);
+
+        restart(last(MinPrepare.class), left, begin);
+        on(request);
+
+        assertThat(on(new Event.Drained(Cluster.START)).sent(MinPrepare.class))
+                .extracting(MinPrepare::sequenceNumber)
+                .containsExactly(seq(2));
+    }
+
+    @Test
+    void c5AReplicaWithoutTheStableStateStaysInTheViewOfItsOwnMessages() {
+        start(2, 3);
+        wish(1, 0, 1);
+
+        restart(stableAt(4), last(MinViewChange.class), viewChange(0, 7));
+
+        assertThat(replica.status().view()).isEqualTo(new View(1));
+    }
+
+    @Test
+    void aNewPrimaryGetsTheFullTimeForARejoin() {
+        start(2, 3);
+        on(seal(new Rejoin(
+                id(0),
+                1,
+                0,
+                Unsigned.ROOT.toBytes(),
+                TestUsigs.of(0, 1).identity().encode())));
+        ticks(9);
+
+        on(begun(beginning(1, 0), 0, 1));
+
+        assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
+    }
+
+    @Test
+    void aStatusSaysWhetherItsReplicaWaitsForAViewAndAPeerBelowGetsTheStableCheckpoint() {
+        start(2, 3);
+        wish(1, 0, 1);
+        on(stableAt(4));
+
+        assertThat(ticks(1).sent(MinStatus.class)).singleElement().matches(MinStatus::waiting);
+        assertThat(on(status(0, 0, false)).sent(Stable.class)).hasSize(1);
     }
 }

@@ -1,0 +1,94 @@
+package dev.quorate.core.minbft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.TestUsigs;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.MinBegin;
+import dev.quorate.core.message.MinNewView;
+import dev.quorate.core.message.MinPast;
+import dev.quorate.core.smr.execution.PositionLog;
+import dev.quorate.core.smr.replica.ReplicaParts;
+import dev.quorate.core.wire.Verified;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Replica 1 sends one VIEW-CHANGE for a view, and none below what it has sent, however it knows of that. */
+final class LeavingTest extends StreamParts {
+    private final PositionLog<MinBftSlot> log = new PositionLog<>(parts.window, parts.execution, MinBftSlot::new);
+    private final ViewChanges viewChanges = new ViewChanges(parts, rules, log);
+
+    LeavingTest() {
+        viewChanges.set(streams, null, null);
+    }
+
+    private boolean sendsFor(long view) {
+        return !step(() -> viewChanges.leftFor(new View(view))).effects().isEmpty();
+    }
+
+    @Test
+    void c5AViewChangeThatStillWaitsInItsStreamCounts() {
+        streams.recover(leave(1, 2));
+
+        assertThat(List.of(sendsFor(1), sendsFor(2), sendsFor(3))).containsExactly(false, false, true);
+    }
+
+    @Test
+    void c5AViewChangeBeforeTheStartOfItsStreamCounts() {
+        streams.own().sender.resume(leave(1, 2).message(), 1);
+
+        assertThat(List.of(sendsFor(2), sendsFor(3))).containsExactly(false, true);
+    }
+
+    @Test
+    void aViewChangeThatWaitsForItsUiCounts() {
+        parts = new ReplicaParts(
+                keys.config(), SELF, keys.replicaSealer(1, TestUsigs.of(1).durable()), rules, view -> {});
+        Streams slow = new Streams(parts, rules, viewChanges::ofVotes, null);
+        viewChanges.set(slow, null, null);
+
+        assertThat(List.of(sendsFor(2), sendsFor(2))).containsExactly(true, false);
+        assertThat(slow.hasUnsent()).isTrue();
+    }
+
+    @Test
+    void aReplicaEntersNoViewBeforeItsOwnStreamIsThere() {
+        start();
+        parts.synchronizer.resume(new View(2), false);
+        viewChanges.recall(
+                List.of(next(new MinBegin(SELF, new Beginning(new View(2), seq(0), List.of()), List.of()))),
+                StoreGaps.NONE);
+
+        assertThat(step(viewChanges::proceed).effects()).isEmpty();
+    }
+
+    @Test
+    void anOlderStoreMayStandInForABeginningOnlyToJudgeVotes() {
+        Beginning assumed = new Beginning(new View(2), seq(0), List.of());
+
+        viewChanges.recall(List.of(), new StoreGaps() {
+            @Override
+            public Optional<Beginning> assumedBeginning(View view) {
+                return Optional.of(assumed);
+            }
+        });
+
+        assertThat(viewChanges.ofVotes(new View(2))).contains(assumed);
+        assertThat(viewChanges.beginning(new View(2))).isEmpty();
+    }
+
+    @Test
+    void x4APrimaryNamesItsOwnFullStreamButNoOtherOne() {
+        start();
+        parts.synchronizer.resume(new View(1), false);
+        List.of(leave(0, 1), leave(2, 1)).forEach(streams::accept);
+        viewChanges.leftFor(new View(1));
+        Verified<MinPast> ignored = past(0);
+        repeat(40_000, () -> List.of(0, 1).forEach(id -> streams.of(id(id)).room.addIgnored(ignored)));
+
+        assertThat(step(viewChanges::proceed).sent(MinNewView.class).get(0).left())
+                .containsExactly(SELF, id(2));
+    }
+}

@@ -1,0 +1,207 @@
+package dev.quorate.core.minbft;
+
+import static dev.quorate.core.Unsigned.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Unsigned;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
+import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.execution.PositionLog;
+import dev.quorate.core.smr.replica.ProposedBytes;
+import dev.quorate.core.smr.replica.ValuesCheck;
+import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What replica 1 knows of its own proposals, as the primary of views 1 and 4. Each view begins with position 1. */
+final class OrderingPartsTest extends StreamParts {
+    private static final View FIRST = new View(1);
+    private static final View SECOND = new View(4);
+
+    private final ProposedBytes bytes = new ProposedBytes(LIMITS);
+    private final PositionLog<MinBftSlot> log = new PositionLog<>(parts.window, parts.execution, MinBftSlot::new);
+    private final ValuesCheck values = new ValuesCheck(parts, true);
+    private final OrderedStarts starts = new OrderedStarts(parts, streams, new OldCopy(parts));
+    private final Ordering ordering = new Ordering(
+            parts,
+            log,
+            view -> Optional.of(new Beginning(view, seq(0), List.of(batch(1).digest()))),
+            values,
+            streams,
+            starts,
+            bytes);
+
+    private List<Long> proposes(long at) {
+        return step(() -> ordering.propose(seq(at), batch(1))).sent(MinPrepare.class).stream()
+                .map(prepare -> prepare.sequenceNumber().value())
+                .toList();
+    }
+
+    @Test
+    void aPrimaryThatWouldSkipAPositionGivesUpItsView() {
+        parts.synchronizer.resume(FIRST, true);
+
+        Step step = step(() -> ordering.propose(seq(2), batch(1)));
+
+        assertThat(step.sent(ReplicaMessage.class)).containsExactly(new ReqViewChange(SELF, new View(2)));
+    }
+
+    @Test
+    void eachViewHasItsOwnLastProposalEvenBeforeThatIsHandled() {
+        assertThat(ordering.isReady()).isFalse();
+        parts.synchronizer.resume(FIRST, true);
+        proposes(1);
+        proposes(2);
+
+        parts.synchronizer.resume(SECOND, true);
+
+        assertThat(proposes(1)).containsExactly(1L);
+        assertThat(proposes(2)).containsExactly(2L);
+    }
+
+    @Test
+    void c4AProposalFromBeforeARestartCountsInItsViewOnly() {
+        streams.own().sender.resume(prepare(1, 5).message(), 9);
+
+        assertThat(ordering.proposed(FIRST)).isEqualTo(seq(5));
+        assertThat(ordering.proposed(SECOND)).isEqualTo(seq(0));
+    }
+
+    @Test
+    void c4OwnProposalsThatAreHandledLateTakeNothingBack() {
+        ordering.onPrepare(prepare(1, 3));
+        ordering.onPrepare(prepare(1, 2));
+        ordering.onPrepare(prepare(0, 7));
+
+        assertThat(ordering.proposed(FIRST)).isEqualTo(seq(3));
+    }
+
+    @Test
+    void p9OnlyWhatAPrimaryChoosesCountsAgainstItsBytes() {
+        int all = (int) (LIMITS.sectionBytes() + LIMITS.maxProposalBytes());
+        int rest = 80_000;
+        LongStream.range(0, all / rest).forEach(i -> bytes.add(FIRST, seq(1), rest));
+        int free = all % rest;
+
+        ordering.onPrepare(prepare(1, 1));
+        assertThat(bytes.fits(FIRST, seq(3), free)).isTrue();
+        ordering.onPrepare(prepare(1, 2));
+        assertThat(bytes.fits(FIRST, seq(3), free)).isFalse();
+    }
+
+    @Test
+    void aProposalThatComesAfterItsVotesIsCommittedAtOnce() {
+        parts.synchronizer.resume(FIRST, false);
+        Verified<MinPrepare> prepare = prepare(0, 1);
+        ordering.onCommit(commit(2, prepare));
+
+        assertThat(step(() -> ordering.onPrepare(prepare)).notices(Notice.Committed.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void x4VotesOutsideTheLogTakeNoSlot() {
+        Verified<MinPrepare> far = prepare(0, 9);
+
+        ordering.onPrepare(far);
+        ordering.onCommit(commit(2, far));
+
+        assertThat(log.size()).isZero();
+    }
+
+    @Test
+    void x4AServiceThatIsAWindowOfBytesBehindIsAskedAgainAfterItHasJudged() {
+        values.of(seq(2), batchOf(1 << 20), false, new ValuesCheck.Judgement());
+        assertThat(step(() -> ordering.onPrepare(prepare(0, 3))).of(Effect.Judge.class))
+                .isEmpty();
+
+        ordering.onJudged(new Event.Judged(seq(2), ROOT, true));
+
+        assertThat(step(ordering::voteForHeld).of(Effect.Judge.class)).hasSize(1);
+    }
+
+    // --- the starts of the streams
+
+    /** It moves the start of stream 0 to that counter. */
+    private MinStarts startsAt(long counter) {
+        return new MinStarts(
+                id(2),
+                Unsigned.certificate(2, id -> new Checkpoint(id(id), seq(8), ROOT, History.from(counter, 1, 1))));
+    }
+
+    @Test
+    void u6WhatOrderedStartsForgetIsStableFirst() {
+        Batch batch = Batches.of(next(startsAt(5)));
+
+        ordering.onPrepare(next(new MinPrepare(id(0), View.ZERO, seq(7), batch.digest(), 0, Optional.of(batch))));
+
+        assertThat(parts.window.low()).isEqualTo(seq(8));
+    }
+
+    @Test
+    void u6APrimaryOrdersOverdueStartsOneAtATimeInEachView() {
+        starts.onStarts(startsAt(33));
+        assertThat(ordering.ownBatch(seq(1))).isEmpty();
+        starts.onTick();
+
+        starts.onStarts(startsAt(34));
+        assertThat(ordering.ownBatch(seq(1))).isPresent();
+        assertThat(ordering.ownBatch(seq(2))).isEmpty();
+        starts.onTick();
+
+        ordering.onEntered();
+        assertThat(ordering.ownBatch(seq(1))).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void u6APrimaryOrdersItsOwnStartsOnceInAWindowIfTheyMoveAStream(long counter, boolean isOrdered) {
+        parts.checkpoints.learn(startsAt(counter).certificate());
+
+        assertThat(ordering.ownBatch(seq(1)).isPresent()).isEqualTo(isOrdered);
+
+        executeUpTo(1);
+        assertThat(ordering.ownBatch(seq(2))).isEmpty();
+    }
+
+    @Test
+    void u4StartsBeyondWhatItsUsigHasCertifiedStopAReplica() {
+        OldCopy oldCopy = new OldCopy(parts);
+
+        assertThat(step(() -> oldCopy.requireCertifiedBefore(1)).effects()).isEmpty();
+        assertThat(step(() -> repeat(2, () -> oldCopy.requireCertifiedBefore(2)))
+                        .of(Effect.Halt.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void u6AReplicaThatIsBehindWritesOneStateInEachWindow() {
+        stable(20);
+        assertThat(LongStream.of(4, 8, 20).mapToObj(at -> parts.checkpoints.isDue(seq(at))))
+                .containsExactly(false, true, true);
+
+        parts.checkpoints.begin(seq(8), Bookkeeping.of(Bytes.EMPTY));
+        assertThat(parts.checkpoints.isDue(seq(16))).isFalse();
+
+        parts.checkpoints.complete(new Event.SnapshotTaken(seq(8), state()));
+        assertThat(LongStream.of(12, 16).mapToObj(at -> parts.checkpoints.isDue(seq(at))))
+                .containsExactly(false, true);
+    }
+}
