@@ -419,7 +419,7 @@ public final class MessageValidator {
             }
             boolean believed = judged && ofReplica.isEmpty();
             authentic = authentic && !believed && isAuthentic(nested);
-            if (!authentic && !believed && (ofReplica.isPresent() || !quorumsVouch)) {
+            if (!authentic && !believed && !quorumsVouch) {
                 throw new RejectedException(RejectionReason.FORGED_REQUEST, "a request in the batch: nobody signed it");
             }
         }
