@@ -10,7 +10,9 @@ import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinStarts;
@@ -25,7 +27,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Label;
@@ -270,5 +274,24 @@ class StreamStartsTest {
         assertThat(none.lastOrdered()).isEqualTo(FOUR);
         assertThat(none.snapshot(EIGHT)).isEqualTo(Bytes.EMPTY);
         assertThat(none.since(EIGHT)).isEmpty();
+    }
+
+    @Test
+    void anEmptyStateStartsEachStreamWithTheFirstCounterOfItsUsig() {
+        List<UsigIdentity> later = IntStream.range(0, 5)
+                .mapToObj(id -> TestUsigs.of(id, 7).identity())
+                .toList();
+        ClusterConfig renewed = config.withUsigs(new UsigConfig(later.get(0).provider(), Map.of(), later));
+
+        assertThat(startAt(in(renewed, Bytes.EMPTY, FOUR), FOUR)).isEqualTo(at(UniqueIdentifier.firstPlace(7)));
+    }
+
+    @Test
+    void aClusterWithoutUsigsWritesNoStarts() {
+        StreamStarts ofPbft = new StreamStarts(TestCluster.pbft(5).config(), WEAK);
+
+        ofPbft.execute(certificate(FOUR, 20, 20, 20));
+
+        assertThat(ofPbft.snapshot(EIGHT)).isEqualTo(Bytes.EMPTY);
     }
 }

@@ -17,6 +17,7 @@ import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -81,6 +82,31 @@ class FastReadsTest {
         small.on(large(1, 2)).rejects(RejectionReason.QUOTA_EXCEEDED).nothingElse();
         small.on(new Event.ReadDone(id(0, 1), seq(0), Result.ok(bytes("v")))).whatever();
         small.on(large(1, 2)).whatever();
+    }
+
+    @Test
+    void aClientMayUseExactlyHalfOfTheBytesAndGetsThemBack() {
+        Limits limits = Limits.defaults()
+                .with(Limit.MAX_OPERATION_BYTES, 1000)
+                .with(Limit.SESSIONS_PER_CLIENT, 1)
+                .with(Limit.REQUESTS_PER_SESSION, 4);
+        Steps small = Steps.withFastReads(1, limits);
+        int around = TestCluster.pbft(4)
+                        .clientSealer(0)
+                        .seal(new Read(id(0, 1), Bytes.wrap(new byte[1000])))
+                        .frame()
+                        .length()
+                - 1000;
+        Read quarter = new Read(
+                id(0, 1), Bytes.wrap(new byte[(int) limits.readBytes() / 4 - Limits.REQUEST_OVERHEAD - around]));
+        for (int round = 0; round < 2; round++) {
+            assertThat(small.on(quarter).step().of(Effect.Read.class)).hasSize(1);
+            assertThat(small.on(quarter).step().of(Effect.Read.class)).hasSize(1);
+            small.on(quarter).rejects(RejectionReason.QUOTA_EXCEEDED).nothingElse();
+
+            Event done = new Event.ReadDone(id(0, 1), seq(0), Result.ok(bytes("v")));
+            small.on(done).whatever().on(done).whatever();
+        }
     }
 
     private static Read large(int client, long number) {

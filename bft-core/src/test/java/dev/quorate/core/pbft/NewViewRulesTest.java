@@ -27,6 +27,7 @@ import dev.quorate.core.wire.Validation;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -212,6 +213,13 @@ class NewViewRulesTest {
         List<Signed<ViewChange>> forged = new ArrayList<>(changes());
         forged.set(2, new Signed<>(forged.get(2).message(), forged.get(0).signature()));
         assertThat(reasonFor(newView(1, forged, A, NULL, B))).contains(RejectionReason.BAD_SIGNATURE);
+    }
+
+    @Test
+    void b3OneViewChangeRepeatedMakesNoQuorum() {
+        Signed<ViewChange> ofPrimary = signed(viewChange(1, 1, StableCertificate.INITIAL));
+
+        assertThat(reasonFor(newView(1, Collections.nCopies(3, ofPrimary)))).contains(RejectionReason.BAD_CERTIFICATE);
     }
 
     // --- making them

@@ -383,6 +383,18 @@ class NormalCaseTest {
                 .nothingElse();
     }
 
+    @Test
+    void x4WhileTheServiceIsAWindowOfBytesBehindAProposalIsJudgedLater() {
+        Steps backup = Steps.predicting(1, Limits.defaults().with(Limit.WINDOW_BYTES, 1 << 20));
+        Batch large = batch(backup.request(0, 1, "a".repeat(1 << 19)));
+        Batch small = batch(backup.request(0, 2, "b"));
+        backup.after(prePrepare(0, 1, large)).on(prePrepare(0, 2, small)).nothingElse();
+
+        backup.judged(1, large, true).whatever();
+
+        backup.on(Steps.TICK).judges(2, small, "");
+    }
+
     /** A backup that has committed itself, and lacks two more COMMITs. */
     private static Steps prepared(Steps backup, String operation) {
         Batch batch = batch(backup.request(0, 1, operation));

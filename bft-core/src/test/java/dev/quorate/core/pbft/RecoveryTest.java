@@ -2,8 +2,10 @@ package dev.quorate.core.pbft;
 
 import static dev.quorate.core.Unsigned.ROOT;
 import static dev.quorate.core.pbft.Steps.SMALL;
+import static dev.quorate.core.pbft.Steps.TICK;
 import static dev.quorate.core.pbft.Steps.backup;
 import static dev.quorate.core.pbft.Steps.batch;
+import static dev.quorate.core.pbft.Steps.checkpoint;
 import static dev.quorate.core.pbft.Steps.commit;
 import static dev.quorate.core.pbft.Steps.prePrepare;
 import static dev.quorate.core.pbft.Steps.prepare;
@@ -19,13 +21,18 @@ import static dev.quorate.core.pbft.ViewMessages.wish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.FetchBatch;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.ViewChange;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** What replica 2 knows after a restart with these records. */
@@ -122,5 +129,32 @@ class RecoveryTest {
 
         assertThat(primary.on(request).drained().sent(PrePrepare.class))
                 .containsExactly(prePrepare(0, 2, batch(request)));
+    }
+
+    @Test
+    void c4ItsVotesForCheckpointsAreKnownAgain() {
+        backup.recovers(checkpoint(2, 4, ROOT));
+
+        backup.on(status(3, 0, 0)).sends(3, checkpoint(2, 4, ROOT)).nothingElse();
+    }
+
+    @Test
+    void aReplicaThatHasLostRecordsUsesNoneOfTheRestButItsStableCheckpoint() {
+        TestCluster keys = TestCluster.pbft(4);
+        List<Verified<? extends Message>> rest = List.of(
+                keys.replicaSealer(2).seal(viewChange(2, 1)),
+                keys.replicaSealer(2).seal(stable(2, 4, ROOT)));
+
+        backup.on(new Event.Recovered(new TreeMap<>(), rest, true, false));
+
+        assertThat(backup.status().view()).isEqualTo(View.ZERO);
+        assertThat(backup.status().stable()).isEqualTo(Steps.seq(4));
+        assertThat(backup.status().rejoining()).isPresent();
+    }
+
+    @Test
+    void aBatchThatTheNewViewProposedAndThatWasNotStoredIsFetched() {
+        assertThat(backup.recovers(newView(1, batch)).on(TICK).sent(FetchBatch.class))
+                .containsExactly(fetch(2, 1, batch));
     }
 }

@@ -28,6 +28,7 @@ import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.PreparedCertificate;
+import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
@@ -37,6 +38,7 @@ import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -293,6 +295,16 @@ class ViewChangeStepsTest {
         for (int tick = 1; tick < 10; tick++) {
             assertThat(backup.on(TICK).sent(ReqViewChange.class)).isEmpty();
         }
+        assertThat(backup.on(TICK).sent(ReqViewChange.class)).containsExactly(wish(2, 2));
+    }
+
+    @Test
+    void aNewPrimaryGetsTheFullTimeForARejoin() {
+        backup.after(new Rejoin(new ReplicaId(3), 1, 0, ROOT.toBytes(), Bytes.EMPTY))
+                .afterTicks(9)
+                .after(newView(1));
+
+        assertThat(backup.afterTicks(8).on(TICK).sent(ReqViewChange.class)).isEmpty();
         assertThat(backup.on(TICK).sent(ReqViewChange.class)).containsExactly(wish(2, 2));
     }
 

@@ -278,6 +278,9 @@ class BatchValidationTest {
                 seal(proposal(0, 4, 9, batch(good, change))).message().batch().orElseThrow();
 
         assertThat(sealed.requests()).containsExactly(good.message(), change.message());
+        assertThat(sealed.requests().get(0))
+                .as("so that its own frame can be freed")
+                .isNotSameAs(good.message());
     }
 
     @Test

@@ -15,12 +15,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Commit;
+import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Message;
@@ -36,6 +38,7 @@ import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Status;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
+import java.util.Collections;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -332,6 +335,23 @@ class MessageValidatorTest {
                 CONFIG.clusterId(), MessageType.COMMIT, 1, 0, Bytes.wrap(new byte[bytes]), Bytes.EMPTY, Bytes.EMPTY);
 
         assertThat(rejected(frame(padded), fromReplica(1))).isEqualTo(reason);
+    }
+
+    @Test
+    void x3ACommittedHoldsTwoWindowsOfDigestsAtMost() {
+        int most = 2 * CONFIG.limits().get(Limit.WINDOW);
+        Committed full = new Committed(replica(1), new SequenceNumber(1), Collections.nCopies(most, DIGEST));
+        Committed longer = new Committed(replica(1), new SequenceNumber(1), Collections.nCopies(most + 1, DIGEST));
+
+        assertThat(accepted(seal(full).frame(), fromReplica(1))).isEqualTo(full);
+        assertThat(rejected(seal(longer).frame(), fromReplica(1))).isEqualTo(RejectionReason.OVERSIZE);
+    }
+
+    @Test
+    void rulesOrderNoMessageOfAReplicaUnlessTheySaySo() {
+        MessageRules plain = message -> Optional.empty();
+
+        assertThat(plain.orders(MessageType.REJOIN)).isFalse();
     }
 
     @Test

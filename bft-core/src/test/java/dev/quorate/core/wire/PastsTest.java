@@ -138,4 +138,11 @@ class PastsTest {
                         .validate(Pasts.of(before, replica(1), NOW).frame(), fromReplica(1)))
                 .isInstanceOf(Validation.Accepted.class);
     }
+
+    @Test
+    void aMessageWithoutAPayloadCanBeOfThePast() {
+        Bytes shortest = Bytes.wrap(Arrays.copyOf(said.envelope().signedBytes(), EPOCH_AT + Long.BYTES));
+
+        assertThat(accepted(certified(shortest, NOW), fromReplica(1))).isInstanceOf(MinPast.class);
+    }
 }

@@ -151,6 +151,12 @@ final class SharedSignatureTest {
                 .isEqualTo(RejectionReason.BAD_SIGNATURE);
     }
 
+    @Test
+    void aProofHoldsWholeDigests() {
+        assertThat(SharedSignature.isShaped(Bytes.wrap(new byte[SIGNATURE_BYTES + 1 + 33]), SIGNATURE_BYTES))
+                .isFalse();
+    }
+
     private static Signer signer() {
         try {
             return SignatureScheme.named(CONFIG.signatureScheme())

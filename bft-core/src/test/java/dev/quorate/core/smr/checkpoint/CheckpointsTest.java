@@ -274,6 +274,40 @@ class CheckpointsTest extends TestParts {
                 .containsExactly("12 by 3", "12 by 3", "4 by 4");
     }
 
+    @Test
+    void g2AVoteFromBeforeARestartIsComparedThoughItsStateIsGone() {
+        votes(1, 4, wrong);
+
+        stabilises(4);
+
+        assertThat(checkpoints.hasDiverged()).isTrue();
+    }
+
+    @Test
+    void x4InMinBftVotesOfTheLastWindowCountAndKeepTheirPlaceInTheQueue() {
+        use(TestCluster.of(Protocol.MINBFT, 3, 1, SMALL), new MinBftParts());
+        stable(12);
+        assertThat(step(() -> parts.checkpoints.add(sealed(vote(1, 4, right)))).rejections())
+                .isEmpty();
+        parts.checkpoints.add(sealed(vote(1, 8, right)));
+        stable(16);
+
+        LongStream.of(20, 24, 28, 32).forEach(at -> parts.checkpoints.add(sealed(vote(1, at, right))));
+
+        assertThat(parts.checkpoints.ownVotes(seq(0))).hasSize(4);
+    }
+
+    @Test
+    void aStateThatIsWrittenBelowTheStableOneIsNotHeldButAFetchedOneCountsAsStored() {
+        stabilises(8);
+        writes(4, right);
+        assertThat(checkpoints.states().all()).isEmpty();
+
+        checkpoints.adopt(checkpoints.certificate(), right);
+
+        assertThat(checkpoints.states().stored()).isEqualTo(seq(8));
+    }
+
     // --- giving states to peers
 
     private Step isAskedFor(int peer, long at, int part) {

@@ -140,15 +140,15 @@ class ExecutionTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, false", "8, true"})
-    void theStateWithWhichAnEpochBeginsLosesTheSessionsOfRemovedClients(long at, boolean isKept) {
+    @CsvSource({"4, 0, false", "4, 1, true", "8, 0, true"})
+    void theStateWithWhichAnEpochBeginsLosesTheSessionsOfRemovedClients(long at, int clients, boolean isKept) {
         StateImage state = stateAt4();
-        RequestId ofRemoved = request(0, 1, 1).message().id();
-        use(TestCluster.of(Protocol.PBFT, 4, 0, SMALL).renewedAt(seq(4)), new CommonParts());
+        RequestId ofClient0 = request(0, 1, 1).message().id();
+        use(TestCluster.of(Protocol.PBFT, 4, clients, SMALL).renewedAt(seq(4)), new CommonParts());
 
         parts.execution.install(seq(at), state);
 
-        assertThat(parts.sessions.answer(ofRemoved).isPresent()).isEqualTo(isKept);
+        assertThat(parts.sessions.answer(ofClient0).isPresent()).isEqualTo(isKept);
     }
 
     @Test

@@ -112,11 +112,12 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void c6ABackupPassesARejoinOnEverMoreRarely() {
+        List<Effect> passedOn = List.of(new Effect.Send(id(0), rejoin(2, NONCE)));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
         assertThat(IntStream.rangeClosed(1, 8)
                         .filter(tick ->
-                                step(() -> parts.onTick(false)).recipients().equals(List.of(0))))
+                                step(() -> parts.onTick(false)).effects().equals(passedOn)))
                 .containsExactly(1, 2, 4, 8);
     }
 

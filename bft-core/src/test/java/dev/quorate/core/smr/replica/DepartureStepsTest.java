@@ -1,0 +1,125 @@
+package dev.quorate.core.smr.replica;
+
+import static dev.quorate.core.Unsigned.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.Renewal;
+import dev.quorate.core.Unsigned;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** How replica 1 leaves an epoch that ends at 4. */
+class DepartureStepsTest extends TestParts {
+    private final Bytes renewal =
+            Renewal.of(keys.config()).with(id(2), ROOT.toBytes(), Bytes.EMPTY).encode();
+    private final StateImage last = state("last");
+
+    private Departure departure = new Departure(keys.config(), parts, next -> List.of());
+
+    private Verified<Handover> handover(Bytes configuration) {
+        StableCertificate proof = Unsigned.certificate(
+                3, id -> new Checkpoint(id(id), seq(4), last.root(seq(4))).endingWith(Digest.sha256(configuration)));
+        return sealed(new Handover(id(0), proof, configuration));
+    }
+
+    private List<Effect.EndEpoch> ends() {
+        return step(departure::leaveIfDue).of(Effect.EndEpoch.class);
+    }
+
+    private void executeTheEnd() {
+        schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, ROOT.toBytes(), Bytes.EMPTY))));
+        parts.execution.complete(new Event.Executed(seq(1), List.of()), View.ZERO);
+        executeUpTo(4);
+    }
+
+    private void write(StateImage state) {
+        parts.checkpoints.begin(seq(4), Bookkeeping.of(Bytes.EMPTY));
+        parts.checkpoints.complete(new Event.SnapshotTaken(seq(4), state));
+    }
+
+    @Test
+    void aReplicaThatIsBehindStoresTheProofOnceAndLeavesWithWhatItHasLearned() {
+        Verified<Handover> handover = handover(renewal);
+        Carryover learned =
+                new Carryover(2, List.of(new Carryover.Pace(id(0), 5, 1)), new TreeMap<>(Map.of(ROOT, Bytes.EMPTY)));
+        parts.inherit(learned);
+        assertThat(ends()).isEmpty();
+
+        assertThat(step(() -> repeat(2, () -> departure.onHandover(handover))).effects())
+                .containsExactly(new Effect.Persist(seq(5), handover.frame()));
+        assertThat(step(departure::onTick).effects()).isEmpty();
+
+        Event.Recovered memory = ends().get(0).memory();
+        assertThat(memory).isEqualTo(new Event.Recovered(new TreeMap<>(), List.of(), false, true, Map.of(), learned));
+        assertThat(memory.at()).isEqualTo(seq(0));
+        assertThat(departure.isDone()).isTrue();
+    }
+
+    @Test
+    void aReplicaThatHasExecutedTheEndWritesItsLastStateFirst() {
+        executeTheEnd();
+        assertThat(parts.mode()).isEqualTo(Mode.RESTORED);
+        departure.onHandover(handover(renewal));
+        assertThat(ends()).isEmpty();
+
+        write(last);
+
+        assertThat(ends().get(0).memory().state()).contains(last);
+    }
+
+    @Test
+    void g2AReplicaWhoseLastStateIsWrongLeavesOnlyWithAPeersProof() {
+        executeTheEnd();
+        write(state("wrong"));
+        departure.onHandover(handover(renewal));
+        assertThat(ends()).isEmpty();
+
+        departure.onHandover(handover(renewal));
+
+        assertThat(ends()).hasSize(1);
+    }
+
+    @Test
+    void aRemovedReplicaTellsTheOthersForFiftyIntervals() {
+        use(5, SMALL);
+        departure = new Departure(keys.config(), parts, next -> List.of());
+        String without =
+                ClusterChange.of(keys.config()).removeReplica(SELF).next().toYaml();
+        departure.onHandover(handover(Bytes.wrap(without.getBytes(StandardCharsets.UTF_8))));
+
+        assertThat(step(() -> repeat(49, departure::onTick)).sent(Handover.class))
+                .hasSize(49);
+        assertThat(ends()).isEmpty();
+        departure.onTick();
+        assertThat(ends()).hasSize(1);
+    }
+
+    @Test
+    void aConfigurationThatCannotBeReadStopsTheReplica() {
+        Verified<Handover> handover = handover(Bytes.wrap("unknown: 1".getBytes(StandardCharsets.UTF_8)));
+
+        assertThat(step(() -> departure.onHandover(handover)).effects())
+                .singleElement()
+                .isInstanceOf(Effect.Halt.class);
+    }
+}

@@ -1,0 +1,140 @@
+package dev.quorate.core.smr.replica;
+
+import static dev.quorate.core.Unsigned.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Limits;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which mode a replica is in, and whom it blames there. */
+class ModeStepsTest extends TestParts {
+    private Step ticks(int count) {
+        return step(() -> repeat(count, () -> parts.onTick(false)));
+    }
+
+    @Test
+    void aServiceThatFinishesNothingInAnIntervalPutsItsReplicaBehind() {
+        schedule(Batches.nullBatch());
+        parts.onTick(true);
+        assertThat(parts.mode()).isEqualTo(Mode.NORMAL);
+
+        parts.onTick(false);
+        assertThat(parts.mode()).isEqualTo(Mode.BEHIND);
+
+        parts.synchronizer.resume(new View(2), false);
+        assertThat(parts.mode()).as("a NEW-VIEW does not depend on the service").isEqualTo(Mode.NORMAL);
+    }
+
+    @Test
+    void aReplicaBelowTheStableCheckpointBlamesNobodyAndItsRequestsDoNotAge() {
+        parts.pool.offer(request(0, 1, 1), 0, 0);
+        stable(4);
+        assertThat(ticks(20).sent(ReqViewChange.class)).isEmpty();
+
+        executeUpTo(4);
+
+        assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
+        assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
+    }
+
+    @Test
+    void whileTheWindowIsUsedUpOneIntervalInEightCounts() {
+        parts.pool.offer(request(0, 1, 1), 0, 0);
+        executeUpTo(8);
+
+        assertThat(ticks(79).sent(ReqViewChange.class)).isEmpty();
+        assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
+    }
+
+    @Test
+    void c6APrimaryThatOrdersNothingOnTheWayToTheEndIsSuspectedAndTheNextOneGetsTheFullTime() {
+        schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, ROOT.toBytes(), Bytes.EMPTY))));
+        parts.onExecuted(new Event.Executed(seq(1), List.of()));
+        assertThat(ticks(10).sent(ReqViewChange.class)).isEmpty();
+
+        parts.onEntered();
+
+        assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
+        assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
+    }
+
+    @Test
+    void aPrimaryThatLacksTheFirstStateOfItsEpochGivesUpItsView() {
+        use(keys.renewedAt(seq(4)), new CommonParts());
+        parts.synchronizer.resume(new View(2), true);
+        assertThat(ticks(1).sent(ReqViewChange.class)).isEmpty();
+
+        parts.synchronizer.resume(new View(5), true);
+
+        assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false"})
+    void p6OnlyABackupSuspectsAPrimaryThatIsMuchSlowerThanTheLast(long view, boolean suspects) {
+        parts.inherit(new Carryover(0, List.of(new Carryover.Pace(id(3), 100, 1)), new TreeMap<>()));
+        parts.synchronizer.resume(new View(view), true);
+        for (int number = 1; number <= 2; number++) {
+            assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
+            parts.pool.offer(request(0, 1, number), number - 1, 0);
+            parts.readings.onClock(500);
+            schedule(batch(number));
+            parts.onExecuted(new Event.Executed(seq(number), List.of(Result.ok(Bytes.EMPTY))));
+
+            assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(suspects && number == 2 ? 1 : 0);
+        }
+    }
+
+    @Test
+    void executedBatchesShortenTheTimeoutAgain() {
+        use(4, Limits.defaults());
+        parts.inherit(new Carryover(1, List.of(), new TreeMap<>()));
+
+        for (int at = 1; at <= 32; at++) {
+            schedule(Batches.nullBatch());
+            parts.onExecuted(new Event.Executed(seq(at), List.of()));
+        }
+
+        assertThat(parts.synchronizer.timeoutDoublings()).isZero();
+    }
+
+    @Test
+    void l1ARepeatedRequestIsAnsweredOnceInAnIntervalAndShowsPeersWhereTheReplicaIs() {
+        List<String> announced = new ArrayList<>();
+        RequestHandler requests = new RequestHandler(parts, () -> announced.add("status"), true);
+        Verified<Request> request = request(0, 1, 1);
+        assertThat(requests.onRequest(request)).isFalse();
+        assertThat(requests.onRequest(request(0, 1, RequestId.QUESTION))).isFalse();
+        schedule(batch(1));
+        parts.onExecuted(new Event.Executed(seq(1), List.of(Result.ok(ROOT.toBytes()))));
+
+        Step step = step(
+                () -> repeat(2, () -> assertThat(requests.onRequest(request)).isTrue()));
+
+        assertThat(step.of(Effect.SendToClient.class)).hasSize(1);
+        assertThat(announced).hasSize(1);
+        parts.onTick(true);
+        assertThat(step(() -> requests.onRequest(request)).of(Effect.SendToClient.class))
+                .hasSize(1);
+    }
+}
