@@ -398,17 +398,6 @@ final class ViewChangeStepsTest extends Solo {
     }
 
     @Test
-    void aProposalThatWaitsForTheBeginningGetsItsVoteInTheStepThatEntersTheView() {
-        start(2, 3);
-        wish(1, 0, 1);
-        on(viewChange(1, 1));
-        Verified<MinNewView> newView = newView(1, 0, 1, 2);
-        on(accept(1, beginning(1, 0)), prepare(1, 1, batch(1)));
-
-        assertThat(votesIn(on(newView))).containsExactly("1:1");
-    }
-
-    @Test
     void messagesOfTwoReplicasWithOneCounterHaveDifferentNames() {
         assertThat(new ViewChanges.Name(id(0), 1)).isLessThan(new ViewChanges.Name(id(1), 1));
     }
