@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -148,6 +149,7 @@ final class OwnServiceTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aServiceMayDependOnWhatIsAgreed(Protocol protocol) {
         Bytes read = Bytes.wrap("read".getBytes(StandardCharsets.UTF_8));
         Bytes draw = Bytes.wrap("draw".getBytes(StandardCharsets.UTF_8));

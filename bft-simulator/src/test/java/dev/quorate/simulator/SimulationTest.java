@@ -51,6 +51,7 @@ final class SimulationTest {
     /** A USIG's counter may be in the log only, and the streams may begin after what its replica has said. */
     @ParameterizedTest
     @ValueSource(longs = {20561, 31557})
+    @Tag("long")
     void whoRestartsAgainKnowsWhatItHasSaid(long seed) {
         recorded().protocol(Protocol.MINBFT).run(seed).requireHolds();
     }
@@ -75,12 +76,14 @@ final class SimulationTest {
 
     /** With slow disks and a large state, the last change comes 17 seconds after the last request. */
     @Test
+    @Tag("long")
     void aReplicaThatJoinsLateHasItsTimeToCatchUp() {
         recorded().protocol(Protocol.MINBFT).manyChanges().run(7773).requireHolds();
     }
 
     /** It sleeps through a whole spell of MinBFT, and uses its counter only when it passes through that epoch. */
     @Test
+    @Tag("long")
     void anOperatorNamesNoCounterThatAReplicaHasYetToUse() {
         recorded().manyChanges().run(3582).requireHolds();
     }
@@ -91,6 +94,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void nobodyWaitsForAClientThatSleptUntilAllReplicasWereReplaced() {
         SimulationResult result =
                 recorded().protocol(Protocol.MINBFT).manyChanges().run(10793);
@@ -102,6 +106,7 @@ final class SimulationTest {
 
     /** Two of five have wrong clocks, and another one is removed. The two vote for a time that is years away. */
     @Test
+    @Tag("long")
     void aSmallerClusterToleratesFewerWrongClocks() {
         SimulationResult result =
                 recorded().protocol(Protocol.MINBFT).manyChanges().run(10979);

@@ -15,6 +15,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,7 @@ class LinearizabilityPropertiesTest {
     }
 
     @Property(tries = 200, seed = "1")
+    @Tag("long")
     void sequentialExecutionWithOverlapsIsLinearizable(
             @ForAll("seeds") long seed, @ForAll @IntRange(min = 1, max = 12) int clients) {
         assertThat(isLinearizable(overlapping(new Random(seed), 300, clients))).isTrue();
@@ -104,6 +106,7 @@ class LinearizabilityPropertiesTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("long")
     void longHistoryWithManyUnknownOutcomesIsDecided() {
         History history = overlapping(new Random(1), 10_000, 8);
         assertThat(history.calls().stream().filter(c -> !c.isKnown()).count()).isGreaterThan(300);

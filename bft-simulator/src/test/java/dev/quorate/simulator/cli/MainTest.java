@@ -44,6 +44,7 @@ final class MainTest {
     }
 
     @Test
+    @Tag("long")
     void everyRunCanChangeItsConfiguration() {
         assertThat(simulate("--protocol", "minbft", "--changes", "--seeds", "1..6"))
                 .isZero();

@@ -3,6 +3,7 @@ package dev.quorate.simulator.scenario;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,6 +26,7 @@ final class ClockScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("O1 messages take longer than anybody's patience lasts: a storm of view changes settles")
+    @Tag("long")
     void o1AStormOfViewChanges(Protocol protocol) {
         ClockScripts.o1AStormOfViewChanges(protocol, CoreFactory.PRODUCTION);
     }

@@ -89,6 +89,7 @@ final class MeetingScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("a timeout that is hardly longer than a status interval changes no view without a fault")
+    @Tag("long")
     void aShortTimeout(Protocol protocol) {
         Scenario scenario = Scripts.tolerating(1, protocol, CoreFactory.PRODUCTION)
                 .clients(4)

@@ -16,6 +16,7 @@ import dev.quorate.simulator.network.Packet;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The history of {@link SlowPrimaryTest}, after which the slow replica rejoins until it is the first primary of an epoch. */
@@ -34,6 +35,7 @@ class SlowPrimaryReturnsTest {
 
     @Test
     @DisplayName("P6 a slow primary that was replaced is replaced again when its REJOINs have brought it back")
+    @Tag("long")
     void p6ThePaceOfOtherPrimariesOutlivesTheEpoch() throws InvalidKeyException {
         work(Duration.ofMillis(2200));
         int inGoodTimes = work(DELAY);

@@ -16,6 +16,7 @@ final class SlowPrimaryTest {
     private static final Duration STEP = Duration.ofMillis(5);
 
     @Test
+    @Tag("long")
     void p6APrimaryThatBecomesSlowIsReplacedAndThroughputRecovers() {
         Scenario scenario = Scenario.pbft(4).clients(CLIENTS).start();
         work(scenario, CLIENTS, Duration.ofSeconds(5));

@@ -3,6 +3,7 @@ package dev.quorate.simulator.scenario;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +32,7 @@ final class StateScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("G4 five thousand requests while a replica is down")
+    @Tag("long")
     void g4ManyRequestsWhileAReplicaIsDown(Protocol protocol) {
         StateScripts.g4ManyRequestsWhileAReplicaIsDown(protocol, CoreFactory.PRODUCTION);
     }
