@@ -18,6 +18,7 @@ import java.util.function.BiConsumer;
 final class Conduct {
     private final Facts facts;
     private final BiConsumer<Invariant, String> breaches;
+    private final CountingDuty counting = new CountingDuty();
     /** Causes come before their consequences, because only the first breach is reported. */
     private final List<Duty> duties = List.of(
             new EvidenceDuty(),
@@ -25,8 +26,8 @@ final class Conduct {
             new ViewDuty(),
             new CheckpointDuty(),
             new PbftDuty(),
-            new CountingDuty(),
-            new StreamDuty(),
+            counting,
+            new StreamDuty(counting),
             new BeginningDuty(),
             new BatchDuty(),
             new ExecutionDuty(),

@@ -41,8 +41,6 @@ final class ReplicaRun {
     boolean hasDiverged;
 
     long clockMillis;
-    /** MinBFT: a peer's vote above the stable checkpoint, if storing it was the last step. */
-    Optional<CertifiedStream.Entry> justHandled = Optional.empty();
 
     private final BiConsumer<Invariant, String> breaches;
 

@@ -30,6 +30,13 @@ final class StreamDuty extends Duty {
     /** The places of the messages that it has certified with its present USIG, in any epoch. */
     private final NavigableSet<Long> certified = new TreeSet<>();
 
+    private final CountingDuty counting;
+
+    /** @param counting is told each message of a peer that is handled; it has to see each record before this duty does */
+    StreamDuty(CountingDuty counting) {
+        this.counting = counting;
+    }
+
     @Override
     void began(Event.Recovered memory) {
         handled.clear();
@@ -114,8 +121,7 @@ final class StreamDuty extends Duty {
             requireItsTurn(statement);
             CertifiedStream.Entry entry = handle(statement);
             requireInWindow(entry);
-            run.justHandled =
-                    entry.ballot.filter(vote -> vote.at().isAfter(run.stable)).map(vote -> entry);
+            counting.handled(entry);
             if (Statement.viewOf(statement.message()) > run.view.number()) {
                 run.breaks(Invariant.WINDOW, "handles " + statement + " while it is in " + run.view);
             }

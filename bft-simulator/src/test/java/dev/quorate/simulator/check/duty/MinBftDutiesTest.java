@@ -125,9 +125,16 @@ final class MinBftDutiesTest {
     void l3AVoteAfterLeavingDoesNotCount() {
         Verified<MinPrepare> prepare = replica.handles(minPrepare(0, 1, a));
         replica.leavesFor(1).handles(minViewChange(2, 1));
-        replica.handles(minViewChange(2, 0));
+        replica.ignores(minViewChange(2, 0));
         replica.ignores(minCommit(2, prepare));
         replica.breaks(SENDERS_VIEW, "does not count", () -> replica.commits(0, 1, a));
+    }
+
+    @Test
+    void l3ASenderCannotGoBack() {
+        replica.leavesFor(2).handles(minViewChange(0, 2));
+        replica.handles(minViewChange(0, 1));
+        replica.breaks(SENDERS_VIEW, "was in view 2", () -> replica.gets(new Event.Drained(0)));
     }
 
     @Test

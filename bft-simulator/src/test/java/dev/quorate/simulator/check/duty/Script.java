@@ -185,9 +185,9 @@ final class Script {
         return sealed;
     }
 
-    /** MinBFT: handles a vote, and finds that it does not count. */
-    <M extends ReplicaMessage> Verified<M> ignores(M vote) {
-        Verified<M> sealed = handles(vote);
+    /** MinBFT: handles a message, and finds that it does not count. */
+    <M extends ReplicaMessage> Verified<M> ignores(M message) {
+        Verified<M> sealed = handles(message);
         reports(new Notice.Rejected(RejectionReason.CONFLICTING, sealed));
         return sealed;
     }
