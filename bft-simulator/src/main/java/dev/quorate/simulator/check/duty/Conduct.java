@@ -59,7 +59,6 @@ final class Conduct {
             make(record, statements);
             learn(record, statements);
         }
-        run.knows.endRecovery();
     }
 
     void handled(Event event) {
@@ -75,6 +74,8 @@ final class Conduct {
             run.clockMillis = clock.wallClockMillis();
         } else if (event instanceof Event.Drained drained) {
             run.clockMillis = drained.wallClockMillis();
+        } else if (event instanceof Event.Started) {
+            run.knows.endRecovery();
         }
         for (Duty duty : duties) {
             duty.handles(event);

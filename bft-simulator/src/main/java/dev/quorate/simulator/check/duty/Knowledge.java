@@ -95,7 +95,7 @@ final class Knowledge {
         at(proposal.at()).recovered.add(proposal);
     }
 
-    /** PBFT: all records are read. What has prepared by these counts with the replica's own COMMIT. */
+    /** PBFT: recovery has read all records, and stored the missing ones. What these prepare has the replica's own COMMIT. */
     void endRecovery() {
         for (Position position : positions.values()) {
             position.recovered.stream().filter(this::isPrepared).forEach(ballot -> position.commits.add(ballot, self));

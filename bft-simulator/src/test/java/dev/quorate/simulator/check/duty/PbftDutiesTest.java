@@ -27,7 +27,9 @@ import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PreparedCertificate;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.crypto.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +100,21 @@ final class PbftDutiesTest {
         prepares(1, a);
         replica.receives(commit(2, 0, 1, a), commit(3, 1, 1, a), commit(0, 0, 1, b));
         replica.breaks(COMMIT_QUORUM, "votes of 3", () -> replica.commits(0, 1, a));
+    }
+
+    @Test
+    void aRestartedReplicaCountsItsOwnCommitOnlyForWhatItsStorePrepares() {
+        replica.restarts(
+                0,
+                0,
+                replica.seal(proposal(0, 1, a)),
+                replica.seal(proposal(0, 2, b)),
+                replica.seal(prepare(2, 0, 1, a)));
+        replica.stores(replica.seal(prepare(1, 0, 1, a)));
+        replica.gets(new Event.Started(Bytes.EMPTY));
+        replica.receives(commit(0, 0, 1, a), commit(2, 0, 1, a)).commits(0, 1, a);
+        replica.receives(prepare(2, 0, 2, b), prepare(3, 0, 2, b), commit(0, 0, 2, b), commit(2, 0, 2, b));
+        replica.breaks(COMMIT_QUORUM, "votes of 3", () -> replica.commits(0, 2, b));
     }
 
     @Test
