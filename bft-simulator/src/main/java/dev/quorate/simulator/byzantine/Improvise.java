@@ -32,6 +32,9 @@ final class Improvise implements Behaviour {
     private static final int KEPT_OF_EACH_TYPE = 16;
     private static final double CHANCE_OF_DEPARTURE = 0.1;
     private static final int ATTEMPTS = 4;
+    /** Only another lie of this replica names a view or a position from here on. Counting on from it could overflow. */
+    private static final long HUGE = Long.MAX_VALUE / 2;
+
     private static final List<MessageType> TYPES = List.of(MessageType.values());
     private static final Bytes SECRET = Digest.sha256(new byte[0]).toBytes();
 
@@ -62,8 +65,8 @@ final class Improvise implements Behaviour {
         Verified<? extends Message> honest = original.message().get();
         MessageType type = honest.message().type();
         Subject subject = Subject.of(honest.message());
-        view = subject.view().orElse(view);
-        position = subject.position().orElse(position);
+        view = subject.view().filter(named -> named.number() < HUGE).orElse(view);
+        position = subject.position().filter(named -> named.value() < HUGE).orElse(position);
         remember(honest);
         Randomness random = adversary.random();
         List<Outgoing> sent = new ArrayList<>();

@@ -71,7 +71,7 @@ public enum Invariant {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** @param explanation what was seen and what should have been */
+    /** A violation of this invariant; {@code explanation} says what was seen and what should have been. */
     public Violation violated(String explanation) {
         return new Violation(label(), explanation);
     }
