@@ -19,6 +19,7 @@ import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -37,8 +38,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class BrokenProtocolsTest {
     private static final int MAX_RUNS = 30;
 
-    private static final Predicate<RunPlan> ANY = plan -> true;
-    private static final Predicate<RunPlan> CHANGES = plan -> !plan.changes().isEmpty();
+    private static final Predicate<RunPlan> ANY = Objects::nonNull;
+    private static final Predicate<RunPlan> CHANGES = BrokenProtocolsTest::hasChanges;
+
+    private static boolean hasChanges(RunPlan plan) {
+        return !plan.changes().isEmpty();
+    }
 
     /** Some mistakes show only in how a replica treats a lie. */
     private static Predicate<RunPlan> liar(ByzantineKind kind) {
