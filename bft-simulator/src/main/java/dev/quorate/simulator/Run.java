@@ -78,6 +78,7 @@ final class Run {
             complain(this::unrecovered);
         } else if (plan.hasStrategies() || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
             cluster.stopLiars();
+            injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
             new Quiet(world, cluster).run(this::runUntil).ifPresent(this::complain);
         }
         sampleAll();

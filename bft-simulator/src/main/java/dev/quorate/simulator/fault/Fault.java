@@ -161,6 +161,11 @@ public record Fault(
         this(index, kind, atNanos, durationNanos, group, strength, Optional.empty());
     }
 
+    /** Whether it ends by itself. */
+    boolean heals() {
+        return durationNanos != FOR_EVER;
+    }
+
     /** The same fault for one member of its group. */
     Fault hitting(Peer member) {
         return new Fault(index, kind, atNanos, durationNanos, List.of(member), strength, trigger);

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Makes faults happen when their time has come, and end. */
 public final class FaultInjector {
@@ -85,7 +86,7 @@ public final class FaultInjector {
         active.add(fault);
         world.note("fault: " + fault.kind().words(), fault, "begins");
         begin(fault);
-        if (fault.durationNanos() != Fault.FOR_EVER) {
+        if (fault.heals()) {
             world.scheduler().after(fault.durationNanos(), () -> {
                 if (active.remove(fault)) {
                     world.note("fault ends", fault, "ends");
@@ -98,13 +99,16 @@ public final class FaultInjector {
     /** Ends the triggered faults, too; no fault begins any more. */
     public void disarm() {
         triggers.disarm();
-        endAll();
+        endAll(Fault::heals);
     }
 
-    private void endAll() {
-        List<Fault> ending = active.stream()
-                .filter(fault -> fault.durationNanos() != Fault.FOR_EVER)
-                .toList();
+    /** Mends the links that were to stay broken. */
+    public void mendLinks() {
+        endAll(fault -> fault.kind().isOfNetwork());
+    }
+
+    private void endAll(Predicate<Fault> which) {
+        List<Fault> ending = active.stream().filter(which).toList();
         active.removeAll(ending);
         for (Fault fault : ending) {
             world.note("fault ends", fault, "heals");
@@ -115,7 +119,7 @@ public final class FaultInjector {
     /** Ends every fault that is not for ever. Only triggered ones still begin. */
     public void heal() {
         healed = true;
-        endAll();
+        endAll(Fault::heals);
         for (Peer member : waiting) {
             replicaOf.apply(member).ifPresent(replica -> restart(replica, true));
         }
