@@ -3,8 +3,11 @@ package dev.quorate.core.minbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.TestUsigs;
+import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPast;
@@ -14,8 +17,10 @@ import dev.quorate.core.wire.Verified;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Replica 1 sends one VIEW-CHANGE for a view, and none below what it has sent, however it knows of that. */
+/** What replica 1 sends on its way to a view, given what its streams show. */
 final class LeavingTest extends StreamParts {
     private final PositionLog<MinBftSlot> log = new PositionLog<>(parts.window, parts.execution, MinBftSlot::new);
     private final ViewChanges viewChanges = new ViewChanges(parts, rules, log);
@@ -90,5 +95,31 @@ final class LeavingTest extends StreamParts {
 
         assertThat(step(viewChanges::proceed).sent(MinNewView.class).get(0).left())
                 .containsExactly(SELF, id(2));
+    }
+
+    private boolean acceptsNewViewAfter(long low) {
+        parts.synchronizer.resume(new View(2), false);
+        viewChanges.leftFor(new View(2));
+        streams.accept(leave(2, 2));
+        streams.accept(next(new MinNewView(id(2), new View(2), seq(low), List.of(SELF, id(2)))));
+        return !step(viewChanges::proceed).sent(MinAccept.class).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "4, true"})
+    void u5ANewViewThatDependsOnForgottenVotesIsNotAccepted(long low, boolean isAccepted) {
+        stable(4);
+        streams.startFrom(starts(4, History.from(1, 1, 1)), false);
+
+        assertThat(acceptsNewViewAfter(low)).isEqualTo(isAccepted);
+    }
+
+    @Test
+    void g2AReplicaThatHasDivergedAcceptsNoNewView() {
+        start();
+        parts.checkpoints.add(sealed(new Checkpoint(SELF, seq(4), Unsigned.OTHER)));
+        stable(4);
+
+        assertThat(acceptsNewViewAfter(4)).isFalse();
     }
 }

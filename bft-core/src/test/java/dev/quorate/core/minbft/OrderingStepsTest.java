@@ -171,6 +171,17 @@ final class OrderingStepsTest extends Solo {
         assertThat(on(seal(new Results(id(0), seq(1), ROOT))).rejections()).containsExactly(UNEXPECTED);
     }
 
+    /** Its own VIEW-CHANGE waits behind a gap. */
+    @Test
+    void aReplicaThatHasNotEnteredItsViewDoesNotVoteThere() {
+        start(2, 3);
+        usig.createUi(ROOT);
+
+        Step step = on(viewChange(1, 1), newView(1, 0, 0, 1), begun(beginning(1, 0), 0, 1), prepare(1, 1, batch(1)));
+
+        assertThat(votesIn(step)).isEmpty();
+    }
+
     // --- predictions
 
     @ParameterizedTest

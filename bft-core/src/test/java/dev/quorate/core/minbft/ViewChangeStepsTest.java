@@ -87,13 +87,12 @@ final class ViewChangeStepsTest extends Solo {
     }
 
     @Test
-    void p10APrimaryThatCannotProposeItsOwnVotesAgainSendsNoNewView() {
-        start(1, 3);
+    void h7APrimaryThatCannotProposeItsOwnVotesAgainSendsNoNewView() {
+        start(1, 5);
         on(prepare(0, 1, batch(1)));
         restart(last(MinCommit.class));
 
-        assertThat(on(viewChange(2, 1), seal(new ReqViewChange(id(0), new View(1))))
-                        .sent(MinNewView.class))
+        assertThat(on(viewChange(2, 1), viewChange(3, 1), viewChange(4, 1)).sent(MinNewView.class))
                 .isEmpty();
     }
 
@@ -113,12 +112,9 @@ final class ViewChangeStepsTest extends Solo {
         wish(1, 2);
         on(other);
 
-        restart(last(MinViewChange.class), other, last(MinNewView.class));
-        Step step = ticks(1);
+        Step step = restart(last(MinViewChange.class), other, last(MinNewView.class));
 
-        assertThat(step.sent(MinNewView.class)).isEmpty();
-        assertThat(step.sent(MinViewChange.class)).isEmpty();
-        assertThat(replica.status().view()).isEqualTo(new View(1));
+        assertThat(step.sent(ReplicaMessage.class)).singleElement().isInstanceOf(MinAccept.class);
     }
 
     // --- ACCEPT

@@ -7,7 +7,9 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.Unsigned;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -27,6 +29,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the service is given, and what becomes of its results. */
 class ExecutionTest extends TestParts {
@@ -181,6 +184,35 @@ class ExecutionTest extends TestParts {
 
         assertThat(unstable.areTooMany(seq(0))).isTrue();
         assertThat(unstable.areTooMany(seq(4))).isFalse();
+    }
+
+    @Test
+    void nothingIsScheduledBeyondACheckpointBeforeTheServiceHasReachedIt() {
+        executeUpTo(3);
+        schedule(batch(1));
+
+        assertThat(step(() -> schedule(batch(2))).effects()).isEmpty();
+        assertThat(completes(4, OK, OK).of(Effect.Halt.class))
+                .as("a result too many")
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void t1AStateBringsTheEndOfItsEpochAndWhoHasRejoined(boolean isRecalled) {
+        schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY))));
+        completes(1);
+        StateImage state = stateAt4();
+        use(4, SMALL);
+
+        if (isRecalled) {
+            parts.execution.recall(seq(4), state);
+        } else {
+            parts.execution.install(seq(4), state);
+        }
+
+        assertThat(parts.epochEnd.at()).isEqualTo(seq(4));
+        assertThat(parts.rejoins.snapshot()).containsOnlyKeys(2);
     }
 
     // --- the log of positions

@@ -16,6 +16,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -136,5 +137,15 @@ class ModeStepsTest extends TestParts {
         parts.onTick(true);
         assertThat(step(() -> requests.onRequest(request)).of(Effect.SendToClient.class))
                 .hasSize(1);
+    }
+
+    @Test
+    void aReplicaThatHasLostItsStoreVouchesForNoState() {
+        parts.learn();
+        parts.checkpoints.begin(seq(4), Bookkeeping.of(Bytes.EMPTY));
+
+        assertThat(step(() -> parts.checkpoints.complete(new Event.SnapshotTaken(seq(4), state())))
+                        .effects())
+                .isEmpty();
     }
 }

@@ -12,6 +12,7 @@ import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** A client has one session, so each new one evicts the last. */
@@ -76,5 +77,24 @@ class EvictionTest {
 
         assertThat(table.usableSession(id(5, RequestId.QUESTION))).isEqualTo(5 + RequestId.SESSION_STEP);
         assertThat(table.usableSession(id(7, RequestId.QUESTION))).isEqualTo(7);
+    }
+
+    @Test
+    void a9NeitherALiveSessionWithALowerIdNorANewHigherOneCountsAsEvicted() {
+        execute(id(5, 1), 1);
+        execute(id(3, 1), 2);
+
+        assertThat(LongStream.of(3, 4, 5, 6).mapToObj(session -> table.isEvicted(id(session, 1))))
+                .containsExactly(false, true, true, false);
+    }
+
+    @Test
+    void aSessionMayBeEvictedWhileItsRequestIsWithTheService() {
+        table.schedule(id(1, 1), new SequenceNumber(1));
+        table.schedule(id(2, 1), new SequenceNumber(1));
+
+        table.complete(new SequenceNumber(1), List.of(id(1, 1), id(2, 1)), List.of(RESULT, RESULT));
+
+        assertThat(table.answer(id(2, 1))).contains(RESULT);
     }
 }

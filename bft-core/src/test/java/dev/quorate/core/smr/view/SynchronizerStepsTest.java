@@ -319,4 +319,21 @@ class SynchronizerStepsTest extends TestParts {
 
         assertThat(synchronizer.patienceInTicks()).isEqualTo(20);
     }
+
+    @Test
+    void aReplicaThatCannotJudgeANewViewYetWaitsOnceMore() {
+        areIn(2, 2, 3);
+        stable(4);
+
+        assertThat(timerFires(2).effects()).isEmpty();
+        assertThat(tick(0).of(Effect.StartTimer.class)).hasSize(1);
+    }
+
+    @Test
+    void theTimerStartsAtOnceIfItsOwnWishTakesItToAViewThatAQuorumHasReached() {
+        synchronizer.recall(id(2), new View(1));
+        synchronizer.recall(id(3), new View(1));
+
+        assertThat(suspects().of(Effect.StartTimer.class)).hasSize(1);
+    }
 }
