@@ -341,6 +341,13 @@
       </build>
     </profile>
     <profile>
+      <!-- Runs the mutants of bft-core in place of the tests: see docs/mutants.md. -->
+      <id>mutants</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- For bft-sample-kv/kv, which only wants the program: without the checks it is there in a third of the time. -->
       <id>unchecked</id>
       <activation>

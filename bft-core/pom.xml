@@ -66,4 +66,99 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- See docs/mutants.md. -->
+      <id>mutants</id>
+      <properties>
+        <mutants.classes>dev.quorate.core.*</mutants.classes>
+        <mutants.validation>wire[.](MessageValidator|SignatureChecker|SharedSignature|Authenticators|ClientKeys|Batches|Bounds|Pasts|WireShape)([$].*)?|[a-z]+[.][A-Za-z]*Rules</mutants.validation>
+        <mutants.protocols>(pbft|minbft|quorum|smr|client)[.].*(?&lt;!Rules)</mutants.protocols>
+      </properties>
+      <build>
+        <plugins>
+          <!-- PIT leaves the last report in place if it finds nothing to mutate. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mutants</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset><directory>${project.build.directory}/mutants</directory></fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.0</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <skipTests>false</skipTests>
+              <targetClasses>${mutants.classes}</targetClasses>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <excludedMethods>toString</excludedMethods>
+              <!-- A survivor runs every test that reaches it, so only fast tests take part, and no properties. -->
+              <excludedGroups>long,slow</excludedGroups>
+              <classpathDependencyExcludes>net.jqwik:jqwik-engine,com.tngtech.archunit:archunit-junit5-engine</classpathDependencyExcludes>
+              <!-- A timeout counts as a kill, so a busy machine must not cause one. -->
+              <timeoutConstant>15000</timeoutConstant>
+              <timeoutFactor>3</timeoutFactor>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <argLine>-ea -Xmx600m -XX:+UseSerialGC ${test.compiler} ${test.jvmArguments}</argLine>
+              <outputFormats>XML,HTML</outputFormats>
+              <verbosity>NO_SPINNER</verbosity>
+            </configuration>
+            <executions>
+              <execution>
+                <id>validation</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>mutationCoverage</goal></goals>
+                <configuration>
+                  <excludedClasses>~(?!dev.quorate.core.(${mutants.validation})$).*</excludedClasses>
+                  <mutators>DEFAULTS,REMOVE_CONDITIONALS</mutators>
+                  <targetTests>dev.quorate.core.wire.*,dev.quorate.core.*RulesTest,dev.quorate.core.quorum.*,dev.quorate.core.client.*</targetTests>
+                  <reportsDirectory>${project.build.directory}/mutants/validation</reportsDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>protocols</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>mutationCoverage</goal></goals>
+                <configuration>
+                  <excludedClasses>~(?!dev.quorate.core.(${mutants.protocols})$).*</excludedClasses>
+                  <!-- Without this line PIT negates conditions instead of removing them, which far more tests notice. -->
+                  <mutators>DEFAULTS</mutators>
+                  <targetTests>~dev.quorate.core.(pbft|minbft|quorum|smr|client)[.].*</targetTests>
+                  <reportsDirectory>${project.build.directory}/mutants/protocols</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <test>MutantsCheck</test>
+              <redirectTestOutputToFile>false</redirectTestOutputToFile>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

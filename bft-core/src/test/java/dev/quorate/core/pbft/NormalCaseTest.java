@@ -395,6 +395,14 @@ class NormalCaseTest {
         backup.on(Steps.TICK).judges(2, small, "");
     }
 
+    @Test
+    void aProposalThatCameTooLateIsNotJudgedAgainInEachInterval() {
+        Steps backup = backup(1).clock(60_000);
+        backup.after(prePrepare(0, 1, batch(backup.request(0, 1, "a"))));
+
+        assertThat(backup.on(Steps.TICK).step().rejections()).isEmpty();
+    }
+
     /** A backup that has committed itself, and lacks two more COMMITs. */
     private static Steps prepared(Steps backup, String operation) {
         Batch batch = batch(backup.request(0, 1, operation));
