@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A message is valid only if everything that it quotes is signed. Each test spoils one signature of a valid message. */
@@ -105,6 +106,17 @@ class QuotedSignaturesTest {
                 .validate(RENEWED.replicaSealer(2).seal(first).frame(), fromReplica(2));
 
         assertThat(accepted(validation)).isEqualTo(first);
+    }
+
+    @Test
+    void k2AnOutsiderInACertificate() {
+        StableCertificate withOutsider = new StableCertificate(IntStream.of(1, 2, 4)
+                .mapToObj(id -> signed(id, new Checkpoint(replica(id), AT, DIGEST)))
+                .toList());
+
+        assertThat(rejected(
+                        pbft.validate(seal(new Stable(replica(2), withOutsider)).frame(), fromReplica(2))))
+                .isEqualTo(RejectionReason.UNKNOWN_SENDER);
     }
 
     /** It names a VIEW-CHANGE of replica 3 to {@code view}, with the UI of one to view 2. */
