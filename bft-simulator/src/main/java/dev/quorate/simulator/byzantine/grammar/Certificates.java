@@ -83,16 +83,18 @@ final class Certificates {
             List<Signed<M>> rest = first(count - 1, votes);
             return with(rest, choices.pick(rest));
         } else if (choices.departs("with forged votes")) {
-            return sorted(first(
-                    count,
-                    voters.stream()
-                            .map(voter ->
-                                    parts.seal(ballot.voteOf().apply(voter)).signed())
-                            .toList()));
+            return forged(count, voters, ballot);
         } else if (choices.departs("with one wrong vote")) {
             return withWrongVote(votes, count, voters, ballot, nearMisses);
         }
         return sorted(first(count, votes));
+    }
+
+    /** Votes in the names of the first voters, whether these have sent them or not. */
+    <M extends ReplicaMessage> List<Signed<M>> forged(int count, List<ReplicaId> voters, Ballot<M> ballot) {
+        return first(count, voters).stream()
+                .map(voter -> parts.seal(ballot.voteOf().apply(voter)).signed())
+                .toList();
     }
 
     /** The right votes are the liar's and the first others, or only others: then the liar can sign the wrong one. */
@@ -142,11 +144,7 @@ final class Certificates {
         List<Ballot<Checkpoint>> misses =
                 nearMisses(state).stream().map(Certificates::ballot).toList();
         if (choices.departs("with forged votes for an invented state")) {
-            Ballot<Checkpoint> invented = choices.pick(misses);
-            return new StableCertificate(parts.replicas().stream()
-                    .limit(parts.quorums.certificate())
-                    .map(voter -> parts.seal(invented.voteOf().apply(voter)).signed())
-                    .toList());
+            return new StableCertificate(forged(parts.quorums.certificate(), parts.replicas(), choices.pick(misses)));
         }
         return new StableCertificate(of(parts.quorums.certificate(), parts.replicas(), ballot(state), misses));
     }

@@ -96,9 +96,15 @@ final class PbftMessages {
         digests.stream().filter(other -> !other.equals(digest)).forEach(other -> misses.add(prepares(view, at, other)));
         List<ReplicaId> backups = new ArrayList<>(parts.replicas());
         backups.remove(parts.primary(view));
+        int count = parts.quorums.certificate() - 1;
+        if (choices.departs("with a forged proposal and forged votes")) {
+            return new PreparedCertificate(
+                    parts.seal(header(parts.primary(view), view, at, digest)).signed(),
+                    certificates.forged(count, backups, prepares(view, at, digest)));
+        }
         return new PreparedCertificate(
                 proposal(view, at, digest),
-                certificates.of(parts.quorums.certificate() - 1, backups, prepares(view, at, digest), misses));
+                certificates.of(count, backups, prepares(view, at, digest), misses));
     }
 
     private static Ballot<Prepare> prepares(View view, SequenceNumber at, Digest digest) {
