@@ -26,6 +26,7 @@ public final class Search {
      * @param stream the liar's messages with a UI
      * @param move what led here from {@code before}; null if the round was undisturbed
      */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared, and there are millions.
     private record State(int round, Local[] locals, List<Sent> stream, int crashes, State before, Move move) {}
 
     private final SmallWorld world;

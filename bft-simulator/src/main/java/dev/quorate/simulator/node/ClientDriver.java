@@ -144,15 +144,10 @@ public final class ClientDriver {
     public void take(Verified<? extends Message> message) {
         switch (message.message().type()) {
             case REPLY -> receive(message.as(Reply.class));
-            case READ_REPLY -> receiveRead(message.as(ReadReply.class));
+            case READ_REPLY -> handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
             case HANDOVER -> follow(message.as(Handover.class));
             default -> {} // An INSPECTION is none of the protocol's business.
         }
-    }
-
-    /** What was read arrived, perhaps for another session. */
-    public void receiveRead(Verified<ReadReply> reply) {
-        handle(new ClientEvent.ReadReplyReceived(reply));
     }
 
     /** A reply arrived, perhaps for another session. */

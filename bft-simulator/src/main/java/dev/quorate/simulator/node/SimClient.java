@@ -6,8 +6,6 @@ import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Handover;
-import dev.quorate.core.message.ReadReply;
-import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -185,15 +183,9 @@ public final class SimClient implements SimNetwork.Node {
             remember(accepted.message().as(Handover.class));
         }
         for (SimSession session : List.copyOf(sessions)) {
-            if (accepted.message().message() instanceof Reply) {
-                session.driver().receive(accepted.message().as(Reply.class));
-            } else if (accepted.message().message() instanceof ReadReply) {
-                session.driver().receiveRead(accepted.message().as(ReadReply.class));
-            } else if (accepted.message().message() instanceof Handover) {
-                session.driver().follow(accepted.message().as(Handover.class));
-                if (plan.callsAtEpochEnds()) {
-                    session.invokeIfBusy();
-                }
+            session.driver().take(accepted.message());
+            if (accepted.message().message() instanceof Handover && plan.callsAtEpochEnds()) {
+                session.invokeIfBusy();
             }
         }
     }

@@ -103,8 +103,7 @@ final class PbftMessages {
                     certificates.forged(count, backups, prepares(view, at, digest)));
         }
         return new PreparedCertificate(
-                proposal(view, at, digest),
-                certificates.of(count, backups, prepares(view, at, digest), misses));
+                proposal(view, at, digest), certificates.of(count, backups, prepares(view, at, digest), misses));
     }
 
     private static Ballot<Prepare> prepares(View view, SequenceNumber at, Digest digest) {
