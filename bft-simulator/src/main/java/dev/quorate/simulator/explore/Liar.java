@@ -117,7 +117,7 @@ final class Liar {
                 if (frames.add(made.value().frame())) {
                     Packet packet =
                             new Packet(cast.peer(cast.liar), made.value().frame());
-                    cast.validate(packet, forger.config(), round.parties >> cast.replicas != 0)
+                    cast.validate(packet, forger.config(), (round.parties >> cast.replicas) != 0)
                             .ifPresent(letter -> add(lies, letter, made.departure()));
                 }
             }

@@ -4,7 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.node.World;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -60,7 +60,7 @@ abstract class Party {
     private void runUntil(long nanos) {
         while (world.violation().isEmpty() && world.scheduler().step(nanos)) {
             if (world.scheduler().executed() > Playback.MAX_STEPS) {
-                world.violated(new Violation("bounded-work", peer + " does not come to rest"));
+                world.violated(Invariant.BOUNDED_WORK.violated(peer + " does not come to rest"));
             }
         }
     }

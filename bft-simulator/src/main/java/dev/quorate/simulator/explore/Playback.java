@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.simulator.SimService;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Invariants;
 import dev.quorate.simulator.check.LinearizabilityChecker;
 import dev.quorate.simulator.check.ServiceModel;
@@ -68,7 +69,7 @@ final class Playback {
             demandProgress();
             world.finish();
         } catch (RuntimeException e) {
-            world.violated(new Violation("survives-input", e + " at " + e.getStackTrace()[0]));
+            world.violated(Invariant.SURVIVES_INPUT.violated(e + " at " + e.getStackTrace()[0]));
         }
         return world.violation();
     }
@@ -154,7 +155,7 @@ final class Playback {
         long deadline = world.now() + PATIENCE.toNanos();
         while (world.violation().isEmpty() && !isDone()) {
             if (!world.scheduler().step(deadline) || world.scheduler().executed() > MAX_STEPS) {
-                world.violated(new Violation("liveness", "No progress for a virtual minute: " + standings()));
+                world.violated(Invariant.LIVENESS.violated("No progress for a virtual minute: " + standings()));
             }
         }
     }

@@ -1,6 +1,6 @@
 package dev.quorate.simulator.explore;
 
-import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.check.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -164,7 +164,7 @@ final class Reactions {
         try {
             party.apply(input);
         } catch (RuntimeException e) {
-            party.world.violated(new Violation("survives-input", e.toString()));
+            party.world.violated(Invariant.SURVIVES_INPUT.violated(e.toString()));
         }
         boolean hasStopped =
                 party instanceof ReplicaParty replica && replica.status().isEmpty();

@@ -59,7 +59,7 @@ final class Round {
     }
 
     boolean includes(int party) {
-        return (parties >> party & 1) == 1;
+        return ((parties >> party) & 1) == 1;
     }
 
     /** Whether the liar's messages carry UIs, so that all replicas get the same ones. */

@@ -133,9 +133,9 @@ final class Script {
     /** A client opens its session, and signs its first request. */
     Script open(int client, Input invocation) {
         return calmly(steps -> {
-            act(1 << n + client, invocation);
+            act(client(client), invocation);
             deliver(replicas(), REQUEST).from = OptionalInt.of(n + client);
-            deliver(1 << n + client, REPLY);
+            deliver(client(client), REPLY);
         });
     }
 
@@ -151,7 +151,7 @@ final class Script {
     }
 
     Script invoke(int client, Input invocation) {
-        act(1 << n + client, invocation);
+        act(client(client), invocation);
         return this;
     }
 
@@ -165,14 +165,14 @@ final class Script {
     }
 
     Script reply(int client) {
-        withLies(deliver(1 << n + client, REPLY, HANDOVER), REPLY, HANDOVER);
+        withLies(deliver(client(client), REPLY, HANDOVER), REPLY, HANDOVER);
         return this;
     }
 
     Script fastRead(int client, String operation) {
         invoke(client, new Input.FastRead(operation));
         deliver(replicas(), READ);
-        withLies(deliver(1 << n + client, READ_REPLY), READ_REPLY);
+        withLies(deliver(client(client), READ_REPLY), READ_REPLY);
         return this;
     }
 
@@ -258,7 +258,7 @@ final class Script {
     }
 
     Script tick() {
-        act((1 << n + Cast.CLIENTS) - 1, new Input.Tick(++ticks));
+        act(client(Cast.CLIENTS) - 1, new Input.Tick(++ticks));
         return this;
     }
 
@@ -295,6 +295,10 @@ final class Script {
 
     int replicas() {
         return (1 << n) - 1;
+    }
+
+    private int client(int number) {
+        return 1 << (n + number);
     }
 
     private void act(int parties, Input action) {

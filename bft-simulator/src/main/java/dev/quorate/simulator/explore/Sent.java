@@ -10,6 +10,6 @@ record Sent(Letter letter, int receivers, int round) {
     static final int TO_ALL = -1;
 
     boolean isFor(int party) {
-        return (receivers >> party & 1) == 1;
+        return ((receivers >> party) & 1) == 1;
     }
 }
