@@ -89,7 +89,7 @@ final class HardshipsTest {
             if (!plan.hasStrategies()) { // Those replace the faulty replicas, and their faults.
                 assertThat(all.subList(0, mild.size())).isEqualTo(mild);
             }
-            assertThat(all).allMatch(fault -> all.get(fault.index()) == fault);
+            assertThat(all).allMatch(fault -> all.get(fault.index()).equals(fault));
         }
     }
 

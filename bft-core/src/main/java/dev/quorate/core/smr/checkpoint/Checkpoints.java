@@ -221,7 +221,8 @@ public class Checkpoints {
 
     /**
      * Whether this replica has vouched for another root at this position. If it did so before a restart, its service is
-     * not deterministic. If it did so before a repair, it must not vote here again.
+     * not deterministic. If it did so before a repair, it does not vote here again. Once the position is stable, that
+     * vote is discarded, and a second one with the right root may follow. A replica that had diverged counts as faulty.
      */
     private boolean contradictsItself(SequenceNumber at, Digest root) {
         Votes own = votes.get(self);
