@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -57,16 +60,20 @@ final class ExploreCommand implements Callable<Integer> {
                     "Search only worlds whose names have these parts, such as minbft, crash or pbft/epoch/liar-1.")
     private List<String> names = List.of();
 
-    @Option(names = "--list", description = "List the worlds with their depths, and search nothing.")
+    @Option(names = "--list", description = "List the worlds, and search nothing.")
     private boolean list;
 
-    @Option(names = "--campaign", description = "Search deeper, for about half an hour on two cores.")
-    private boolean campaign;
+    @Option(
+            names = "--minutes",
+            paramLabel = "N",
+            description = "Search each world as deep as its share of this time allows. The campaign takes 30.")
+    private Double minutes;
 
     @Option(
             names = "--depth",
             paramLabel = "N",
-            description = "Disturb at most N rounds of each history; 'all' searches each world to its end.")
+            description =
+                    "Disturb at most N rounds of each history (default: 1); 'all' searches each world to its end.")
     private String depth;
 
     @Option(
@@ -103,6 +110,8 @@ final class ExploreCommand implements Callable<Integer> {
     private final CoreFactory cores;
     private final List<Search> running = new CopyOnWriteArrayList<>();
     private final AtomicLong finishedHistories = new AtomicLong();
+    private final AtomicInteger notBegun = new AtomicInteger();
+    private long deadline;
 
     ExploreCommand() {
         this(CoreFactory.PRODUCTION);
@@ -116,13 +125,14 @@ final class ExploreCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         List<SmallWorld> worlds = chosen();
         require(jobs > 0 && events > 0, "--jobs and --events must be at least 1");
-        require(depth == null || !campaign, "give --depth or --campaign, not both");
+        require(depth == null || minutes == null, "give --depth or --minutes, not both");
+        require(minutes == null || minutes > 0, "--minutes must be above 0");
         require(progressDepth == null || depth != null, "--progress-depth needs --depth");
         require(isDepth(depth) && isDepth(progressDepth), "a depth must be a number or 'all'");
         require(Files.isDirectory(traces.toAbsolutePath()), "--traces must name a directory that exists");
         try {
             if (list) {
-                list(worlds);
+                worlds.forEach(out()::println);
             } else if (undisturbed) {
                 for (SmallWorld world : worlds) {
                     show(world, new Search(world, cores).undisturbed(), Map.of("history", "undisturbed"));
@@ -160,17 +170,6 @@ final class ExploreCommand implements Callable<Integer> {
         }
     }
 
-    private void list(List<SmallWorld> worlds) {
-        out().printf("%-32s %26s %9s%n", "world", "default (safety, progress)", "campaign");
-        for (SmallWorld world : worlds) {
-            out().printf("%-32s %26s %9s%n", world, words(world.quickDepth()), words(world.campaignDepth()));
-        }
-    }
-
-    private static String words(Depth depth) {
-        return Depth.words(depth.safety()) + ", " + Depth.words(depth.progress());
-    }
-
     private static boolean isDepth(String option) {
         return option == null || option.matches("all|[0-9]{1,4}");
     }
@@ -183,6 +182,10 @@ final class ExploreCommand implements Callable<Integer> {
 
     private int search(List<SmallWorld> worlds) throws InterruptedException, ExecutionException, IOException {
         long start = System.nanoTime();
+        deadline = minutes == null
+                ? start
+                : start + (long) (minutes * Duration.ofMinutes(1).toNanos());
+        notBegun.set(worlds.size());
         ExecutorService threads = Executors.newFixedThreadPool(jobs);
         try {
             List<Future<Timed>> results = worlds.stream()
@@ -211,23 +214,39 @@ final class ExploreCommand implements Callable<Integer> {
         }
     }
 
-    private Timed search(SmallWorld world) throws InterruptedException {
+    private Timed search(SmallWorld world) {
         long start = System.nanoTime();
+        Exploration result = minutes == null ? run(world, depth(), () -> false) : inTime(world, start);
+        return new Timed(result, (System.nanoTime() - start) / 1e9);
+    }
+
+    private Depth depth() {
+        return depth == null
+                ? Depth.QUICK
+                : new Depth(rounds(depth), progressDepth == null ? Depth.ALL : rounds(progressDepth));
+    }
+
+    /** Half of the world's time goes to the safety depth, and the rest to the progress depth. Later worlds get what is left. */
+    private Exploration inTime(SmallWorld world, long start) {
+        int left = notBegun.getAndDecrement();
+        long share = (deadline - start) * Math.min(jobs, left) / left;
+        Exploration safety = run(world, new Depth(Depth.ALL, 0), () -> System.nanoTime() - start > share / 2);
+        if (safety.counterexample().isPresent()) {
+            return safety;
+        }
+        Exploration progress = run(world, new Depth(Depth.ALL, Depth.ALL), () -> System.nanoTime() - start > share);
+        return progress.counterexample().isPresent() ? progress : safety.and(progress);
+    }
+
+    private Exploration run(SmallWorld world, Depth limit, BooleanSupplier isLate) {
         Search search = new Search(world, cores);
         running.add(search);
         try {
-            return new Timed(search.run(depthOf(world)), (System.nanoTime() - start) / 1e9);
+            return search.run(limit, () -> Thread.currentThread().isInterrupted() || isLate.getAsBoolean());
         } finally {
             running.remove(search);
             finishedHistories.addAndGet(search.histories());
         }
-    }
-
-    private Depth depthOf(SmallWorld world) {
-        if (depth != null) {
-            return new Depth(rounds(depth), progressDepth == null ? Depth.ALL : rounds(progressDepth));
-        }
-        return campaign ? world.campaignDepth() : world.quickDepth();
     }
 
     private Timed await(Future<Timed> future, List<Future<Timed>> all) throws InterruptedException, ExecutionException {

@@ -11,6 +11,9 @@ public record Depth(int safety, int progress) {
     /** Every round may be disturbed: the world is searched to its end. */
     public static final int ALL = Integer.MAX_VALUE;
 
+    /** What {@code simulate explore} searches by default. */
+    public static final Depth QUICK = new Depth(1, 0);
+
     public Depth {
         progress = Math.min(progress, safety);
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Searches one small world: first its undisturbed history, then all with one disturbed round, then all with two, and so on. So a
@@ -61,32 +62,35 @@ public final class Search {
     }
 
     /** Searches to this depth, or up to the first violation. Call it once. */
-    public Exploration run(Depth limit) throws InterruptedException {
-        int maxDepth = limit.safety();
+    public Exploration run(Depth limit) {
+        return run(limit, () -> false);
+    }
+
+    /** The same, but it may be stopped. The result then names the last depth that it has finished. */
+    public Exploration run(Depth limit, BooleanSupplier mustStop) {
         Local[] initial = new Local[cast.size()];
         Arrays.setAll(initial, party -> party == cast.liar ? null : reactions.initial(party));
         int depth = 0;
-        goesDeeper = maxDepth > 0;
+        goesDeeper = limit.safety() > 0;
         follow(new State(0, initial, List.of(), 0, null, null));
-        while (depth < maxDepth && !reached.isEmpty() && counterexample == null) {
+        while (goesDeeper && !reached.isEmpty() && counterexample == null) {
             List<State> last = reached;
             reached = new ArrayList<>();
-            goesDeeper = ++depth < maxDepth;
+            goesDeeper = ++depth < limit.safety();
             playsAll = depth <= limit.progress();
             for (int i = 0; i < last.size() && counterexample == null; i++) {
-                if (Thread.interrupted()) {
-                    throw new InterruptedException();
+                if (mustStop.getAsBoolean()) {
+                    return result(new Depth(depth - 1, limit.progress()));
                 }
                 disturb(last.get(i));
             }
         }
         int safety = goesDeeper && counterexample == null ? Depth.ALL : depth;
-        return new Exploration(
-                world,
-                new Depth(safety, playsAll ? safety : limit.progress()),
-                visited.size(),
-                histories,
-                Optional.ofNullable(counterexample));
+        return result(new Depth(safety, playsAll ? safety : limit.progress()));
+    }
+
+    private Exploration result(Depth depth) {
+        return new Exploration(world, depth, visited.size(), histories, Optional.ofNullable(counterexample));
     }
 
     /** The history in which nothing is disturbed. */

@@ -12,17 +12,13 @@ public final class SmallWorld {
     private final Members members;
     private final List<Round> rounds;
     private final int crashes;
-    private final Depth quickDepth;
-    private final Depth campaignDepth;
 
-    SmallWorld(String kind, OptionalInt liar, Script script, Depth quickDepth, Depth campaignDepth) {
+    SmallWorld(String kind, OptionalInt liar, Script script) {
         this.kind = kind;
         this.liar = liar;
         this.members = script.members();
         this.rounds = script.rounds();
         this.crashes = script.crashes();
-        this.quickDepth = quickDepth;
-        this.campaignDepth = campaignDepth;
     }
 
     /** Such as {@code pbft/two-views/liar-0}. */
@@ -33,16 +29,6 @@ public final class SmallWorld {
     /** The name without the liar. */
     public String family() {
         return members.config().protocol().name().toLowerCase(Locale.ROOT) + "/" + kind;
-    }
-
-    /** How deep a search goes by default. */
-    public Depth quickDepth() {
-        return quickDepth;
-    }
-
-    /** How deep the campaign goes. */
-    public Depth campaignDepth() {
-        return campaignDepth;
     }
 
     OptionalInt liar() {

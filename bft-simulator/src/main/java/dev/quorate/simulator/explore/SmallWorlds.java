@@ -56,10 +56,10 @@ public final class SmallWorlds {
 
     private void add(String kind, Script script, int... liars) {
         if (liars.length == 0) {
-            worlds.add(new SmallWorld(kind, OptionalInt.empty(), script, new Depth(1, 0), new Depth(2, 2)));
+            worlds.add(new SmallWorld(kind, OptionalInt.empty(), script));
         }
         for (int liar : liars) {
-            worlds.add(new SmallWorld(kind, OptionalInt.of(liar), script, new Depth(1, 0), new Depth(2, 2)));
+            worlds.add(new SmallWorld(kind, OptionalInt.of(liar), script));
         }
     }
 

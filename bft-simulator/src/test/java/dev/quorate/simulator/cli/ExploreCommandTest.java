@@ -6,6 +6,7 @@ import dev.quorate.simulator.broken.BrokenCores;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,15 @@ final class ExploreCommandTest {
                 .containsPattern("minbft/client/liar-0 +1 +0 .* holds")
                 .contains("2 worlds, 0 with a counterexample")
                 .doesNotContain("pbft/");
+    }
+
+    @Test
+    @Tag("long")
+    void withEnoughTimeAWorldIsSearchedToItsEnd() {
+        assertThat(run(Main.commandLine(), "explore", "minbft/client/liar-2", "--minutes", "60"))
+                .isZero();
+
+        assertThat(out.toString()).containsPattern("minbft/client/liar-2 +all +all .* holds");
     }
 
     @Test

@@ -35,14 +35,14 @@ final class SearchTest {
 
     @ParameterizedTest(name = "{index}: {0}")
     @MethodSource("mistakes")
-    void findsAMistake(String world, CoreFactory cores) throws InterruptedException {
+    void findsAMistake(String world, CoreFactory cores) {
         Exploration result = new Search(world(world), cores).run(new Depth(2, 1));
 
         assertThat(result.counterexample()).isPresent();
     }
 
     @Test
-    void demandsProgressFromTheLastState() throws InterruptedException {
+    void demandsProgressFromTheLastState() {
         CoreFactory loyal = BrokenCores.ignoringMessages(ReqViewChange.class);
 
         Exploration result = new Search(world("pbft/client/liar-0"), loyal).run(new Depth(0, 0));
@@ -52,7 +52,7 @@ final class SearchTest {
     }
 
     @Test
-    void anExceptionIsAViolation() throws InterruptedException {
+    void anExceptionIsAViolation() {
         CoreFactory fragile = BrokenCores.ignoring(event -> {
             if (event instanceof Event.Received received
                     && received.message().message() instanceof FetchState fetch
@@ -69,7 +69,7 @@ final class SearchTest {
     }
 
     @Test
-    void crashesBetweenTwoEffects() throws InterruptedException {
+    void crashesBetweenTwoEffects() {
         CoreFactory forgetful = BrokenCores.ignoring(event -> event instanceof Event.Recovered recovered
                 && !recovered.records().isEmpty());
         SmallWorld world = world("pbft/crash/liar-0");
@@ -86,7 +86,16 @@ final class SearchTest {
     }
 
     @Test
-    void endsWhenMoreDisturbancesLeadToNoNewState() throws InterruptedException {
+    void aSearchThatIsStoppedClaimsOnlyTheDepthThatItHasFinished() {
+        Search search = new Search(world("minbft/client/liar-2"), CoreFactory.PRODUCTION);
+
+        Exploration result = search.run(new Depth(Depth.ALL, Depth.ALL), () -> search.histories() > 1);
+
+        assertThat(result.depth()).isEqualTo(new Depth(0, 0));
+    }
+
+    @Test
+    void endsWhenMoreDisturbancesLeadToNoNewState() {
         SmallWorld world = world("minbft/client/liar-2");
 
         Exploration whole = new Search(world, CoreFactory.PRODUCTION).run(new Depth(Depth.ALL, 0));

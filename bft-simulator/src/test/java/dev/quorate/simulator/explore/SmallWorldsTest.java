@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The search that the gate runs, and the proof that each world does what its description says. */
 final class SmallWorldsTest {
@@ -13,13 +15,48 @@ final class SmallWorldsTest {
         return SmallWorlds.all();
     }
 
+    /** Each kind of world in both protocols, with the liars that can do most harm in it. */
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(
+            strings = {
+                "pbft/one-view-change/liar-0",
+                "pbft/one-view-change/liar-1",
+                "pbft/two-view-changes/liar-2",
+                "pbft/crash/liar-1",
+                "pbft/checkpoint/liar-1",
+                "pbft/transfer/liar-0",
+                "pbft/catch-up/liar-1",
+                "pbft/every-type/liar-0",
+                "pbft/epoch-transfer/liar-1",
+                "pbft/rejoin/no-liar",
+                "pbft/client/liar-0",
+                "minbft/one-view-change/liar-0",
+                "minbft/one-view-change/liar-1",
+                "minbft/two-view-changes/liar-2",
+                "minbft/crash/liar-1",
+                "minbft/checkpoint/liar-1",
+                "minbft/transfer/liar-0",
+                "minbft/catch-up/liar-1",
+                "minbft/every-type/liar-0",
+                "minbft/epoch/liar-2",
+                "minbft/client/liar-0"
+            })
+    void everyHistoryWithOneDisturbanceHolds(String name) {
+        holds(SearchTest.world(name), Depth.QUICK);
+    }
+
     @ParameterizedTest(name = "{0}")
     @MethodSource("worlds")
-    void everyHistoryHolds(SmallWorld world) throws InterruptedException {
-        Exploration result = new Search(world, CoreFactory.PRODUCTION).run(world.quickDepth());
+    @Tag("long")
+    void andMakesProgressInEveryWorld(SmallWorld world) {
+        holds(world, new Depth(1, 1));
+    }
+
+    private static void holds(SmallWorld world, Depth depth) {
+        Exploration result = new Search(world, CoreFactory.PRODUCTION).run(depth);
 
         assertThat(result.counterexample().map(Counterexample::violation))
-                .as("bft-simulator/simulate explore %s", world)
+                .as("bft-simulator/simulate explore %s --depth 1", world)
                 .isEmpty();
     }
 
