@@ -498,8 +498,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- The collector makes simulations a quarter faster. -->
-            <argLine>-XX:+UseParallelGC ${test.compiler} ${test.jvmArguments}</argLine>
+            <!-- The collector makes simulations a quarter faster. A larger young generation only costs page faults. -->
+            <argLine>-XX:+UseParallelGC -XX:MaxNewSize=192m ${test.compiler} ${test.jvmArguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- What tests print is in target/surefire-reports/*-output.txt. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>

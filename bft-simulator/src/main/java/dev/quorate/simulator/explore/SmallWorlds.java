@@ -40,17 +40,18 @@ public final class SmallWorlds {
     private List<SmallWorld> make() {
         int last = protocol == Protocol.PBFT ? 3 : 2;
         int[] everybody = IntStream.rangeClosed(0, last).toArray();
-        add("one-view-change", viewChanges(1), everybody);
-        add("two-view-changes", viewChanges(2), everybody);
-        add("crash", crash(), everybody);
-        add("checkpoint", checkpoint(), everybody);
+        // Small ones first: in a search by time, the others get what these do not need.
+        add("client", client(), 0, last);
         add("transfer", transfer(last), 0, 1);
         add("catch-up", catchUp(last), 0, 1);
+        add("one-view-change", viewChanges(1), everybody);
         add("every-type", everyType(), 0, last);
         add("epoch", epoch(), 1, last);
         add("epoch-transfer", epochAndTransfer(last), 1);
         add("rejoin", rejoin(last));
-        add("client", client(), 0, last);
+        add("checkpoint", checkpoint(), everybody);
+        add("crash", crash(), everybody);
+        add("two-view-changes", viewChanges(2), everybody);
         return worlds;
     }
 
