@@ -19,6 +19,16 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("long")
+    void aLiarThatImprovisesSurvivesTheRemovalOfOthers() {
+        Simulation.ofRegisters()
+                .protocol(Protocol.MINBFT)
+                .manyChanges()
+                .run(720)
+                .requireHolds();
+    }
+
+    @Test
     void anotherSeedGivesAnotherRun() {
         assertThat(Simulation.ofRegisters().run(1).digest())
                 .isNotEqualTo(Simulation.ofRegisters().run(2).digest());

@@ -104,6 +104,9 @@ final class Improvise implements Behaviour {
     }
 
     private Optional<Verified<? extends Message>> lie(MessageType type, Adversary adversary) {
+        if (!adversary.config().hasReplica(adversary.self().value())) {
+            return Optional.empty(); // It signs with the number of its machine, which is no id in a smaller cluster.
+        }
         Scope scope = new Scope(view, List.of(position, position.next()), timeMillis, SECRET);
         Optional<Verified<? extends Message>> lie = Optional.empty();
         for (int i = 0; i < ATTEMPTS && lie.isEmpty(); i++) {
