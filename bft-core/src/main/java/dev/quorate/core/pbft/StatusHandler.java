@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * What a replica sends to peers whose STATUS shows that they are behind; {@link Retransmission} has the rest.
  *
  * <p>Budget: to each peer one answer in each status interval, of at most {@value #OPEN_POSITIONS} positions that are
- * not committed and as many that are, whatever it asks, and of no more bytes than
+ * not committed, as many that are, and as many that only the peer has executed, whatever it asks, and of no more bytes than
  * {@link dev.quorate.core.smr.execution.Backlog} may give it.
  */
 final class StatusHandler implements Retransmission.Progress {
@@ -79,7 +79,10 @@ final class StatusHandler implements Retransmission.Progress {
         retransmission.onPeerExecuted(status.executed());
         retransmission.sendCheckpoints(peer, status.stable());
         viewChanges.helpFor(peer, status.view(), status.waiting()).ifPresent(help -> send(peer, help));
-        resendOpen(peer, status);
+        if (status.view().equals(state.view()) && state.synchronizer.isActive()) {
+            resendOpen(peer, status);
+            askForCommits(peer, status);
+        }
     }
 
     /**
@@ -88,9 +91,6 @@ final class StatusHandler implements Retransmission.Progress {
      * the commit. Then the peer needs these votes to commit, and the proposal of its next position.
      */
     private void resendOpen(ReplicaId peer, Status status) {
-        if (!status.view().equals(state.view()) || !state.synchronizer.isActive()) {
-            return;
-        }
         int positions = 0;
         for (Slot slot : state.log.after(status.executed())) {
             if (positions == OPEN_POSITIONS || slot.sequenceNumber.isAfter(openBefore)) {
@@ -103,16 +103,52 @@ final class StatusHandler implements Retransmission.Progress {
             }
             boolean needsProposal = slot.decided == null
                     || slot.sequenceNumber.equals(status.executed().next());
-            if (needsProposal && slot.proposalFrame != null && sendsBatchesTo(peer)) {
-                if (!state.parts.backlog.mayGive(
-                        peer, slot.proposalFrame.frame().length())) {
-                    return;
-                }
-                send(peer, slot.proposalFrame);
+            if (needsProposal && slot.proposalFrame != null && sendsBatchesTo(peer) && !sendProposal(peer, slot)) {
+                return;
             }
             send(peer, slot.ownPrepare);
             send(peer, slot.ownCommit);
         }
+    }
+
+    /**
+     * Helps a peer that is ahead to prepare what this replica has not committed. The peer may have executed a position without
+     * sending COMMIT in this view, and fewer than {@code f+1} peers may still know what is committed there. Peers that are both ahead
+     * repeat nothing to each other, so this replica passes on all PREPAREs that it holds, and the proposal of its next position.
+     */
+    private void askForCommits(ReplicaId peer, Status status) {
+        SequenceNumber executed = state.execution.executed();
+        int positions = 0;
+        for (Slot slot : state.log.after(executed)) {
+            SequenceNumber at = slot.sequenceNumber;
+            if (positions == OPEN_POSITIONS || at.isAfter(openBefore) || at.isAfter(status.executed())) {
+                return;
+            }
+            boolean lacksCommit = slot.decided == null && slot.commits.voteOf(peer) == null;
+            if (lacksCommit && slot.proposal != null && at.isAfter(status.stable())) {
+                positions++;
+                if (at.equals(executed.next()) && mayLackProposal(peer, slot)) {
+                    sendProposal(peer, slot);
+                }
+                slot.prepares.votes(slot.proposal.message().digest()).stream()
+                        .filter(vote -> !vote.message().replica().equals(peer))
+                        .forEach(vote -> send(peer, vote));
+            }
+        }
+    }
+
+    private boolean mayLackProposal(ReplicaId peer, Slot slot) {
+        return slot.proposalFrame != null && slot.prepares.voteOf(peer) == null && !peer.equals(state.parts.primary());
+    }
+
+    /** Returns false if the peer's budget is used up. */
+    private boolean sendProposal(ReplicaId peer, Slot slot) {
+        boolean fits =
+                state.parts.backlog.mayGive(peer, slot.proposalFrame.frame().length());
+        if (fits) {
+            send(peer, slot.proposalFrame);
+        }
+        return fits;
     }
 
     /** The primary and {@code f+1} others send batches, so a correct one does even if the primary skips this peer. */

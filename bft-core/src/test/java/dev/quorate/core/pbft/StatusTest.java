@@ -89,6 +89,21 @@ class StatusTest {
         backup.on(TICK).startsTimer().nothingElse();
     }
 
+    /** The peer may have executed it in an earlier view, and then needs these PREPAREs for its COMMIT in this one. */
+    @Test
+    void aPeerThatIsAheadGetsThePreparesOfWhatIsNotCommittedHere() {
+        Steps backup = backup(1);
+        Batch batch = batch(backup.request(0, 1, "a"));
+        backup.on(prePrepare(0, 1, batch)).whatever();
+        backup.on(prepare(2, 0, 1, batch)).whatever();
+        backup.on(prepare(3, 0, 1, batch)).whatever();
+        backup.on(TICK).whatever();
+        backup.on(status(2, 0, 1))
+                .sends(2, prepare(1, 0, 1, batch))
+                .sends(2, prepare(3, 0, 1, batch))
+                .nothingElse();
+    }
+
     @Test
     void thePrimaryAnswersWithItsProposalAndVotes() {
         Steps primary = primary();

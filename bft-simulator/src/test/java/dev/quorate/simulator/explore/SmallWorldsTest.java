@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,11 +53,18 @@ final class SmallWorldsTest {
         holds(world, new Depth(1, 1));
     }
 
+    /** One replica executes in view 0, another restarts from its state, and the third needs their COMMITs of view 1. */
+    @Test
+    @Tag("long")
+    void aReplicaCatchesUpThoughOnlyOnePeerRemembersWhatIsCommitted() {
+        holds(SearchTest.world("pbft/checkpoint/liar-3"), new Depth(2, 2));
+    }
+
     private static void holds(SmallWorld world, Depth depth) {
         Exploration result = new Search(world, CoreFactory.PRODUCTION).run(depth);
 
         assertThat(result.counterexample().map(Counterexample::violation))
-                .as("bft-simulator/simulate explore %s --depth 1", world)
+                .as("bft-simulator/simulate explore %s --depth %d", world, depth.safety())
                 .isEmpty();
     }
 
