@@ -81,6 +81,8 @@ final class Run {
             injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
             new Quiet(world, cluster).run(this::runUntil).ifPresent(this::complain);
         }
+        // If an epoch has just begun, no replica shows yet how far it had got.
+        runUntil(world.now() + CATCH_UP_NANOS, () -> !core().stream().allMatch(Run::isBelowStable));
         sampleAll();
         world.finish();
     }

@@ -19,6 +19,11 @@ final class SimulationTest {
     }
 
     @Test
+    void aRunDoesNotEndAtTheMomentWhenAllBeginAnEpoch() {
+        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(859).requireHolds();
+    }
+
+    @Test
     @Tag("long")
     void aLiarThatImprovisesSurvivesTheRemovalOfOthers() {
         Simulation.ofRegisters()
