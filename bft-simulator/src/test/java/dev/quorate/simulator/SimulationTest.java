@@ -19,6 +19,12 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("long")
+    void timeoutsGrowIfEachViewBeginsALittleTooLate() {
+        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(1354).requireHolds();
+    }
+
+    @Test
     void aRunDoesNotEndAtTheMomentWhenAllBeginAnEpoch() {
         Simulation.ofRegisters().protocol(Protocol.MINBFT).run(859).requireHolds();
     }

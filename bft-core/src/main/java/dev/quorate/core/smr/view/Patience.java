@@ -23,6 +23,8 @@ final class Patience {
 
     private int doublings;
     private boolean wasTooShort;
+    /** Whether this view began only after the time had run out, and has executed nothing since. */
+    private boolean beganLate;
     /** Whether a batch was executed in this view. Assumed true for the first view after a start. */
     private boolean worked = true;
 
@@ -79,6 +81,7 @@ final class Patience {
     /** A batch has been executed. */
     void onBatch() {
         worked = true;
+        beganLate = false;
         ticksSinceBatch = 0;
         if (++batches == BATCHES) {
             if (doublings > 0 && 4 * longestWait <= ticks()) {
@@ -89,16 +92,24 @@ final class Patience {
         }
     }
 
+    /** The replica enters its view. If that is late, the wishes that are under way may end the view at once. */
+    void onEntered() {
+        boolean isLate = wasTooShort;
+        startOver();
+        beganLate = isLate;
+    }
+
     /** The replica leaves its view. */
     void onLeft() {
-        if (wasTooShort && doublings < MAX_DOUBLINGS) {
+        if ((wasTooShort || beganLate) && doublings < MAX_DOUBLINGS) {
             doublings++;
         }
         startOver();
     }
 
     /** The next primary's timeout starts now. */
-    void startOver() {
+    private void startOver() {
+        beganLate = false;
         wasTooShort = false;
         worked = false;
         ticksSinceBatch = 0;

@@ -274,7 +274,7 @@ public final class Synchronizer {
             return;
         }
         stopTimer();
-        patience.startOver();
+        patience.onEntered();
         peers.isContent(self);
         moveTo(entered, Phase.ACTIVE);
         effects.report(new Notice.ViewEntered(entered, primary()));

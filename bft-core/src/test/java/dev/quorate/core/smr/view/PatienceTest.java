@@ -37,6 +37,20 @@ class PatienceTest {
         assertThat(patience.timeout()).isEqualTo(Duration.ofSeconds(2));
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 2", "true, 1"})
+    @DisplayName("a view that begins too late doubles the time, unless it works")
+    void doublesIfALateViewEndsAtOnce(boolean works, int seconds) {
+        patience.onLeft();
+        patience.runOut();
+        patience.onEntered();
+        if (works) {
+            patience.onBatch();
+        }
+        patience.onLeft();
+        assertThat(patience.timeout()).isEqualTo(Duration.ofSeconds(seconds));
+    }
+
     @Test
     @DisplayName("a primary that worked and then failed says nothing about the next one")
     void staysWhenAPrimaryFails() {
