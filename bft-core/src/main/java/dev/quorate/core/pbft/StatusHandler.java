@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * What a replica sends to peers whose STATUS shows that they are behind; {@link Retransmission} has the rest.
  *
  * <p>Budget: to each peer one answer in each status interval, of at most {@value #OPEN_POSITIONS} positions that are
- * not committed, as many that are, and as many that only the peer has executed, whatever it asks, and of no more bytes than
+ * not committed, as many that are, and as many that only the peer has executed, whatever it asks, and of no more bytes of batches than
  * {@link dev.quorate.core.smr.execution.Backlog} may give it.
  */
 final class StatusHandler implements Retransmission.Progress {
@@ -117,6 +117,9 @@ final class StatusHandler implements Retransmission.Progress {
      * repeat nothing to each other, so this replica passes on all PREPAREs that it holds, and the proposal of its next position.
      */
     private void askForCommits(ReplicaId peer, Status status) {
+        if (status.waiting()) {
+            return; // It would only store them, and drop other early votes to make room.
+        }
         SequenceNumber executed = state.execution.executed();
         int positions = 0;
         for (Slot slot : state.log.after(executed)) {
