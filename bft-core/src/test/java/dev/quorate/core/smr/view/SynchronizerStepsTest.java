@@ -185,7 +185,7 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void enteringAViewEndsTheOwnWishAndItsTimeoutWasLongEnough() {
+    void enteringAViewLateEndsTheOwnWishButTheTimeoutWasTooShort() {
         areIn(2, 2, 3);
         timerFires(2);
 
@@ -193,7 +193,7 @@ class SynchronizerStepsTest extends TestParts {
 
         assertThat(tick(0).effects()).isEmpty();
         areIn(3, 2, 3);
-        assertThat(synchronizer.timeoutDoublings()).isZero();
+        assertThat(synchronizer.timeoutDoublings()).isOne();
     }
 
     @Test
