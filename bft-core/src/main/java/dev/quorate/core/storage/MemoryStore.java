@@ -159,6 +159,11 @@ public final class MemoryStore implements ReplicaStore {
     }
 
     @Override
+    public StateEngine openEngine() {
+        return new MemoryEngine();
+    }
+
+    @Override
     public synchronized void close() throws StoreException {
         if (!closed) {
             closed = true;

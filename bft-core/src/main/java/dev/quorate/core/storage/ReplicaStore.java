@@ -56,6 +56,16 @@ public interface ReplicaStore extends Closeable {
     /** Ends the rejoin. The replica may vote again, because the store holds every record that binds it. */
     void endRejoin() throws StoreException;
 
+    /**
+     * Opens the engine for the map of a {@link dev.quorate.core.MapService}. Called at most once, and only for such a service. The
+     * caller closes the engine before the store. {@link #startOver} leaves the engine as it is.
+     */
+    default StateEngine openEngine() throws StoreException {
+        throw new StoreException(
+                StoreException.Reason.FAILED,
+                "this store cannot keep the map of a MapService: use FileStore, or implement ReplicaStore.openEngine");
+    }
+
     /** Makes everything durable and gives up the right to use the store. Closing again does nothing. */
     @Override
     void close() throws StoreException;

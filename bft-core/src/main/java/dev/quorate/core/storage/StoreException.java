@@ -18,7 +18,9 @@ public final class StoreException extends IOException {
         FAILED,
         /** Binding records were lost: {@link ReplicaStore#startOver} has to come first. */
         LOST,
-        CLOSED
+        CLOSED,
+        /** The files of a {@link StateEngine} are corrupt. The replica repairs its state from its peers. */
+        DAMAGED
     }
 
     private final Reason reason;

@@ -185,6 +185,7 @@ class ArchitectureTest {
             "Replica -> storage.StoreProvider", "an application chooses the store of a replica",
             "ClusterFolder -> storage.FileStore", "a replica that is started from a folder has its store there",
             "ReplicaStatus -> storage.Durability", "an operator sees what a replica's store promises",
+            "MapService -> map.ServiceMap", "it holds the map, also outside a replica",
             "Replica -> runtime.ReplicaObserver", "a recorder is told all that a replica does",
             "Replica -> runtime.ReplicaSetup", "what the runtime starts a replica with",
             "Replica -> runtime.RuntimeProvider", "the runtime is found on the class path",

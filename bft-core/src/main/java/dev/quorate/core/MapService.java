@@ -1,0 +1,82 @@
+package dev.quorate.core;
+
+import dev.quorate.core.map.ServiceMap;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * A service that keeps its state in a {@link StateMap}. The library stores the map, takes its checkpoints, transfers it and proves
+ * its entries. So a subclass implements one method, {@link #execute(Operation, StateMap)}, and has no fields that change.
+ *
+ * <p>The rules of {@link ReplicatedService} on determinism and threads apply. Outside a replica, as in a unit test, the map is in
+ * memory: call {@link #execute(Operation)}.
+ */
+public abstract class MapService implements ReplicatedService {
+    private final ServiceMap map = new ServiceMap(this::freezeFields, this::restoreFields);
+
+    protected MapService() {}
+
+    /**
+     * Executes one operation as a transaction, and returns its result (not null, at most {@code maxResultBytes} long). If this
+     * method throws, the map stays as it was. Throw an {@link OperationRefusedException} to tell the client why.
+     */
+    protected abstract byte[] execute(Operation operation, StateMap state) throws Exception;
+
+    /** Answers a fast read, as {@link ReplicatedService#read} describes. The map is read-only. By default, reads are ordered. */
+    protected ReadResult read(Operation operation, StateMap state) throws Exception {
+        return ReplicatedService.super.read(operation);
+    }
+
+    /** The present state, read-only: for the methods of a {@link PredictingService}, and for tests. */
+    public final StateMap state() {
+        return map.view();
+    }
+
+    /**
+     * Only for a service that used to write snapshots: hands out what it still keeps in fields, as {@link #freeze} does. While the
+     * map is empty, checkpoints consist of these bytes alone, exactly as before. Fields are not rolled back, and cannot be proven.
+     */
+    protected StateView freezeFields() throws IOException {
+        return out -> {};
+    }
+
+    /** Reads exactly what {@link #freezeFields} wrote, or what the service wrote as its snapshot before it had a map. */
+    protected void restoreFields(SnapshotReader in) throws IOException {}
+
+    /** Runs {@link #execute(Operation, StateMap)} as a transaction. */
+    @Override
+    public byte[] execute(Operation operation) throws Exception {
+        return map.transact(operation.sequenceNumber(), state -> execute(operation, state));
+    }
+
+    /** Runs {@link #read(Operation, StateMap)}. */
+    @Override
+    public ReadResult read(Operation operation) throws Exception {
+        return read(operation, state());
+    }
+
+    /** Writes the fields and every entry, for tests and for services that wrap this one. A replica does not call it. */
+    @Override
+    public final void snapshot(SnapshotWriter out) throws IOException {
+        try (StateView view = map.freezeWhole()) {
+            view.write(out);
+        }
+    }
+
+    /** See {@link #snapshot}. */
+    @Override
+    public final Optional<StateView> freeze() throws IOException {
+        return Optional.of(map.freezeWhole());
+    }
+
+    /** Reads what {@link #snapshot} wrote, up to the end of {@code in}. A replica does not call it. */
+    @Override
+    public final void restore(SnapshotReader in) throws IOException {
+        map.restoreWhole(in);
+    }
+
+    /** How a replica reaches the map. Not for programs. */
+    public final ServiceMap serviceMap() {
+        return map;
+    }
+}

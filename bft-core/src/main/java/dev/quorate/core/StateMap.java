@@ -1,0 +1,74 @@
+package dev.quorate.core;
+
+import dev.quorate.crypto.Bytes;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The state of a {@link MapService}: a map of bytes, ordered by key, byte by byte and unsigned. It may be larger than the heap.
+ *
+ * <p>An operation sees its own writes. If it throws, none of them happened. If it exceeds one of the limits here, it is refused,
+ * and its client gets the reason. No argument may be null. Use the map only during the call that received it, on that thread.
+ */
+public interface StateMap {
+    /** The longest key. The empty key is allowed. */
+    int MAX_KEY_BYTES = 2 << 10;
+
+    /** The longest value. */
+    int MAX_VALUE_BYTES = 1 << 20;
+
+    /** How many puts and deletes one operation may make. */
+    int MAX_WRITES = 10_000;
+
+    /** How many bytes of keys and values one operation may write. */
+    int MAX_WRITE_BYTES = 8 << 20;
+
+    /** A key with its value. */
+    record Entry(Bytes key, Bytes value) {}
+
+    /** The value of a key; empty if the key is absent. */
+    Optional<Bytes> get(Bytes key);
+
+    /**
+     * Sets the value of a key.
+     *
+     * @throws IllegalStateException outside of {@link MapService#execute(Operation, StateMap)}
+     */
+    void put(Bytes key, Bytes value);
+
+    /**
+     * Removes a key, and returns whether it was there.
+     *
+     * @throws IllegalStateException outside of {@link MapService#execute(Operation, StateMap)}
+     */
+    boolean delete(Bytes key);
+
+    /**
+     * The entries of a range in the order of their keys, as they are now: later writes do not show. Entries are read as the loop
+     * reaches them, so a loop that ends early costs only what it has seen.
+     *
+     * @param from the first key, inclusive
+     * @param to the end, exclusive; empty for the end of the map
+     */
+    Iterable<Entry> range(Bytes from, Optional<Bytes> to);
+
+    /** The entries whose keys begin with {@code prefix}: see {@link #range}. */
+    default Iterable<Entry> withPrefix(Bytes prefix) {
+        int length = prefix.length();
+        while (length > 0 && prefix.at(length - 1) == (byte) 0xff) {
+            length--;
+        }
+        if (length == 0) {
+            return range(prefix, Optional.empty());
+        }
+        byte[] end = Arrays.copyOf(prefix.unsafeArray(), length);
+        end[length - 1]++;
+        return range(prefix, Optional.of(Bytes.wrap(end)));
+    }
+
+    /** The number of entries. Takes constant time. */
+    long size();
+
+    /** The total length of all keys and values. Takes constant time. */
+    long bytes();
+}

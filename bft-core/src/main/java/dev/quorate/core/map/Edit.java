@@ -1,0 +1,147 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
+import java.util.Optional;
+
+/**
+ * One put or delete: copies the path to its leaf, and splits or merges the nodes on it as in any B+ tree.
+ *
+ * <p>These rules and numbers decide the digest of every state, so they must never change. Only sizes decide where a node is split,
+ * so clients cannot make a tree deep or a node large by their choice of keys.
+ */
+final class Edit {
+    /** A longer value gets a node of its own, so that changing its neighbors does not copy or hash it. */
+    static final int MAX_INLINE_BYTES = 1 << 10;
+
+    /** A longer leaf is split, unless it has a single entry. */
+    static final int MAX_LEAF_BYTES = 4 << 10;
+
+    static final int MAX_CHILDREN = 32;
+
+    private final NodeSource source;
+    private final SequenceNumber at;
+    private final Bytes key;
+
+    /** Empty for a delete. */
+    private final Optional<Bytes> value;
+
+    private boolean hasChanged;
+    private int addedEntries;
+    private long addedBytes;
+    private long changedBytes;
+
+    Edit(NodeSource source, SequenceNumber at, Bytes key, Optional<Bytes> value) {
+        this.source = source;
+        this.at = at;
+        this.key = key;
+        this.value = value;
+    }
+
+    boolean hasChanged() {
+        return hasChanged;
+    }
+
+    int addedEntries() {
+        return addedEntries;
+    }
+
+    long addedBytes() {
+        return addedBytes;
+    }
+
+    /** The bytes of the new entry, and of the stored nodes that were copied. */
+    long changedBytes() {
+        return changedBytes;
+    }
+
+    /** Returns the new root. Null stands for an empty map. */
+    Link applyTo(Link root) {
+        Node edited = edit(root == null ? Node.empty(Node.LEAF) : open(root));
+        if (!hasChanged) {
+            return root;
+        } else if (edited.count() == 0) {
+            return null;
+        }
+        Node top = parentOf(edited);
+        if (top.count() > 1) {
+            return new Link(top, at);
+        }
+        return edited.level() > Node.LEAF && edited.count() == 1 ? edited.child(0) : top.child(0);
+    }
+
+    private Node open(Link link) {
+        changedBytes += link.isStored() ? link.length() : 0;
+        return link.follow(source);
+    }
+
+    /** Returns the node after the write. It may be too large or too small, which its parent corrects. */
+    private Node edit(Node node) {
+        if (node.level() == Node.LEAF) {
+            return editLeaf(node);
+        }
+        int from = Math.max(0, node.floor(key));
+        int to = from + 1;
+        Node child = edit(open(node.child(from)));
+        if (!hasChanged) {
+            return node;
+        }
+        if (isTooSmall(child)) { // Every inner node has two children or more, so there is a sibling.
+            child = to < node.count()
+                    ? child.append(open(node.child(to++)))
+                    : open(node.child(--from)).append(child);
+        }
+        return node.replace(from, to, parentOf(child));
+    }
+
+    private Node editLeaf(Node leaf) {
+        int floor = leaf.floor(key);
+        boolean exists = floor >= 0 && leaf.key(floor).equals(key);
+        hasChanged = exists || value.isPresent();
+        int entryBytes = value.map(bytes -> key.length() + bytes.length()).orElse(0);
+        addedEntries = (value.isPresent() ? 1 : 0) - (exists ? 1 : 0);
+        addedBytes = entryBytes - (exists ? leaf.entryBytes(floor) : 0);
+        changedBytes += entryBytes;
+        return leaf.replace(exists ? floor : floor + 1, floor + 1, newEntry());
+    }
+
+    private Node newEntry() {
+        if (value.isEmpty()) {
+            return Node.empty(Node.LEAF);
+        }
+        return value.get().length() <= MAX_INLINE_BYTES
+                ? Node.of(Node.LEAF, key, value.get())
+                : Node.of(Node.LEAF, key, new Link(Node.of(Node.VALUE, key, value.get()), at));
+    }
+
+    /** The entries that stand for {@code node} in its parent: one, or more if it has to be split. */
+    private Node parentOf(Node node) {
+        if (!isTooLarge(node)) {
+            return Node.of(node.level() + 1, node.key(0), new Link(node, at));
+        }
+        int middle = middle(node);
+        return parentOf(node.slice(0, middle)).append(parentOf(node.slice(middle, node.count())));
+    }
+
+    /** Halves a leaf by bytes, and an inner node by children. */
+    private static int middle(Node node) {
+        if (node.level() > Node.LEAF) {
+            return node.count() / 2;
+        }
+        int middle = 1;
+        while (middle < node.count() - 1 && node.offset(middle) < node.length() / 2) {
+            middle++;
+        }
+        return middle;
+    }
+
+    private static boolean isTooLarge(Node node) {
+        return node.level() == Node.LEAF
+                ? node.length() > MAX_LEAF_BYTES && node.count() > 1
+                : node.count() > MAX_CHILDREN;
+    }
+
+    private static boolean isTooSmall(Node node) {
+        return node.level() == Node.LEAF ? node.length() < MAX_LEAF_BYTES / 4 : node.count() < MAX_CHILDREN / 4;
+    }
+}

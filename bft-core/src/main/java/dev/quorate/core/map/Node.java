@@ -1,0 +1,262 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A node of a {@link Tree}: entries in the order of their keys, each with a value or a child. The key of a child is the first key
+ * below it. Level 1 is a leaf, and level 0 holds one large value of a leaf, with its key. Immutable.
+ *
+ * <p>The digest of a state covers these bytes, so they must never change. Numbers are big-endian.
+ *
+ * <pre>
+ * level (1)
+ * each entry    length (2) and bytes of the key; then length (4) and bytes of the value, or -1 (4) and a {@link NodeId}
+ * </pre>
+ *
+ * Lookups work on the bytes as they are, so reading a node costs one pass over its lengths.
+ */
+public final class Node {
+    static final int VALUE = 0;
+    static final int LEAF = 1;
+
+    private static final int HEADER_BYTES = 1;
+    private static final int LENGTHS_BYTES = Short.BYTES + Integer.BYTES;
+    private static final int CHILD = -1;
+
+    /** The longest node holds the largest value. */
+    public static final int MAX_BYTES =
+            HEADER_BYTES + LENGTHS_BYTES + StateMap.MAX_KEY_BYTES + StateMap.MAX_VALUE_BYTES;
+
+    private final byte[] bytes;
+
+    /** Where each entry begins, and where the last one ends. */
+    private final int[] starts;
+
+    /** The children whose ids are not in {@link #bytes} yet, by entry; null in a node that was read. */
+    private final Link[] changed;
+
+    private Node(byte[] bytes, int[] starts, Link[] changed) {
+        this.bytes = bytes;
+        this.starts = starts;
+        this.changed = changed;
+    }
+
+    /** Reads a node. Throws {@link IllegalArgumentException} if it has no entry, or if one does not fit. */
+    public static Node parse(Bytes content) {
+        byte[] bytes = content.unsafeArray();
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        int[] starts = new int[32];
+        int count = 0;
+        long at = HEADER_BYTES;
+        while (at + LENGTHS_BYTES <= bytes.length) {
+            if (count + 1 == starts.length) {
+                starts = Arrays.copyOf(starts, 2 * starts.length);
+            }
+            starts[count++] = (int) at;
+            at += LENGTHS_BYTES + in.getChar((int) at);
+            if (at <= bytes.length) {
+                int length = in.getInt((int) at - Integer.BYTES);
+                at += length == CHILD ? NodeId.BYTES : Integer.toUnsignedLong(length);
+            }
+        }
+        if (count == 0 || at != bytes.length) {
+            throw new IllegalArgumentException("a malformed node of " + bytes.length + " bytes");
+        }
+        starts[count] = bytes.length;
+        return new Node(bytes, Arrays.copyOf(starts, count + 1), null);
+    }
+
+    static Node empty(int level) {
+        return new Node(new byte[] {(byte) level}, new int[] {HEADER_BYTES}, null);
+    }
+
+    /** A node whose only entry is a value. */
+    static Node of(int level, Bytes key, Bytes value) {
+        ByteBuffer out = begin(level, key, value.length()).putInt(value.length());
+        return single(out.put(value.unsafeBuffer()).array(), null);
+    }
+
+    /** A node whose only entry is a child. */
+    static Node of(int level, Bytes key, Link child) {
+        return single(begin(level, key, NodeId.BYTES).putInt(CHILD).array(), child);
+    }
+
+    private static ByteBuffer begin(int level, Bytes key, int payloadBytes) {
+        return ByteBuffer.allocate(HEADER_BYTES + LENGTHS_BYTES + key.length() + payloadBytes)
+                .put((byte) level)
+                .putChar((char) key.length())
+                .put(key.unsafeBuffer());
+    }
+
+    private static Node single(byte[] bytes, Link child) {
+        return new Node(bytes, new int[] {HEADER_BYTES, bytes.length}, new Link[] {child});
+    }
+
+    // --- reading
+
+    int level() {
+        return bytes[0];
+    }
+
+    /** The number of entries. */
+    int count() {
+        return starts.length - 1;
+    }
+
+    /** The length of its encoding. */
+    int length() {
+        return bytes.length;
+    }
+
+    /** How many bytes lie before an entry. */
+    int offset(int entry) {
+        return starts[entry];
+    }
+
+    private int keyLength(int entry) {
+        return (bytes[starts[entry]] & 0xff) << 8 | (bytes[starts[entry] + 1] & 0xff);
+    }
+
+    private int payloadAt(int entry) {
+        return starts[entry] + LENGTHS_BYTES + keyLength(entry);
+    }
+
+    /** Shares the node's memory. */
+    Bytes key(int entry) {
+        return Bytes.wrap(bytes, starts[entry] + Short.BYTES, keyLength(entry));
+    }
+
+    /** The last entry whose key is at most {@code key}; -1 if there is none. */
+    int floor(Bytes key) {
+        int low = 0;
+        int high = count() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            if (key(middle).compareTo(key) <= 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return high;
+    }
+
+    boolean isChild(int entry) {
+        return bytes[payloadAt(entry) - Integer.BYTES] == CHILD;
+    }
+
+    boolean hasChildren() {
+        for (int entry = 0; entry < count(); entry++) {
+            if (isChild(entry)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Link child(int entry) {
+        return changed != null && changed[entry] != null ? changed[entry] : new Link(childId(entry));
+    }
+
+    /** Only for a node that was read. */
+    NodeId childId(int entry) {
+        return NodeId.read(ByteBuffer.wrap(bytes, payloadAt(entry), NodeId.BYTES));
+    }
+
+    /** The ids of all children of a node that was read, in their order. */
+    List<NodeId> childIds() {
+        List<NodeId> ids = new ArrayList<>();
+        for (int entry = 0; entry < count(); entry++) {
+            if (isChild(entry)) {
+                ids.add(childId(entry));
+            }
+        }
+        return ids;
+    }
+
+    /** Whether an entry of this node equals one of {@code that}. Both have to be nodes that were read. */
+    boolean hasSame(int entry, Node that, int thatEntry) {
+        return Arrays.equals(
+                bytes,
+                starts[entry],
+                starts[entry + 1],
+                that.bytes,
+                that.starts[thatEntry],
+                that.starts[thatEntry + 1]);
+    }
+
+    /** A copy of the value of a leaf's entry, wherever it lies. */
+    Bytes value(int entry, NodeSource source) {
+        return isChild(entry)
+                ? child(entry).follow(source).value(0, source)
+                : Bytes.wrap(Arrays.copyOfRange(bytes, payloadAt(entry), starts[entry + 1]));
+    }
+
+    /** The length of key and value of a leaf's entry. Reads no large value. */
+    int entryBytes(int entry) {
+        int encoded = isChild(entry) ? child(entry).length() - HEADER_BYTES : starts[entry + 1] - starts[entry];
+        return encoded - LENGTHS_BYTES;
+    }
+
+    /** The node's bytes, with the ids that {@code ids} gives its changed children. */
+    Bytes encode(Function<Link, NodeId> ids) {
+        if (changed == null || level() == VALUE) {
+            return Bytes.wrap(bytes);
+        }
+        ByteBuffer out = ByteBuffer.wrap(bytes.clone());
+        for (int entry = 0; entry < count(); entry++) {
+            if (changed[entry] != null) {
+                ids.apply(changed[entry]).write(out.position(payloadAt(entry)));
+            }
+        }
+        return Bytes.wrap(out.array());
+    }
+
+    // --- making other nodes
+
+    /** A node in which the entries of {@code inserted} take the place of those from {@code from} up to {@code to}. */
+    Node replace(int from, int to, Node inserted) {
+        int added = inserted.length() - HEADER_BYTES;
+        Node result = sized(count() - (to - from) + inserted.count(), length() - (starts[to] - starts[from]) + added);
+        result.copy(0, this, 0, from);
+        result.copy(from, inserted, 0, inserted.count());
+        result.copy(from + inserted.count(), this, to, count());
+        return result;
+    }
+
+    Node append(Node next) {
+        return replace(count(), count(), next);
+    }
+
+    /** A node with the entries from {@code from} up to {@code to}. */
+    Node slice(int from, int to) {
+        Node result = sized(to - from, HEADER_BYTES + starts[to] - starts[from]);
+        result.copy(0, this, from, to);
+        return result;
+    }
+
+    private Node sized(int count, int length) {
+        Node result = new Node(new byte[length], new int[count + 1], new Link[count]);
+        result.bytes[0] = bytes[0];
+        result.starts[0] = HEADER_BYTES;
+        return result;
+    }
+
+    /** Fills a new node, which has its entries before {@code at} already. */
+    private void copy(int at, Node source, int from, int to) {
+        System.arraycopy(source.bytes, source.starts[from], bytes, starts[at], source.starts[to] - source.starts[from]);
+        int shift = starts[at] - source.starts[from];
+        for (int i = 1; i <= to - from; i++) {
+            starts[at + i] = source.starts[from + i] + shift;
+        }
+        if (source.changed != null) {
+            System.arraycopy(source.changed, from, changed, at, to - from);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.StateView;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The present state of a {@link dev.quorate.core.MapService}: its tree, and its fields if it has any. For the service's thread. */
+public final class ServiceMap {
+    /** Precedes each entry in a whole snapshot. */
+    private static final int ENTRY = 0xe7;
+
+    /** What an operation does. */
+    @FunctionalInterface
+    public interface Body {
+        byte[] run(StateMap state) throws Exception;
+    }
+
+    /** Hands out the service's fields. */
+    @FunctionalInterface
+    public interface FieldFreezer {
+        StateView freeze() throws IOException;
+    }
+
+    /** Replaces the service's fields. */
+    @FunctionalInterface
+    public interface FieldRestorer {
+        void restore(SnapshotReader in) throws IOException;
+    }
+
+    private final FieldFreezer freezer;
+    private final FieldRestorer restorer;
+    private Tree tree = Tree.empty(NodeSource.NONE);
+
+    public ServiceMap(FieldFreezer freezer, FieldRestorer restorer) {
+        this.freezer = freezer;
+        this.restorer = restorer;
+    }
+
+    /** Runs an operation, and keeps its writes only if it returns a result. */
+    public byte[] transact(SequenceNumber at, Body body) throws Exception {
+        Transaction transaction = Transaction.writing(tree, at);
+        try {
+            byte[] result = Objects.requireNonNull(body.run(transaction), "the service returned null");
+            tree = transaction.end();
+            return result;
+        } catch (Transaction.LimitException e) {
+            throw new OperationRefusedException(e.getMessage());
+        } finally {
+            transaction.end();
+        }
+    }
+
+    /** The map as it is now, read-only. */
+    public StateMap view() {
+        return Transaction.reading(tree);
+    }
+
+    public Tree tree() {
+        return tree;
+    }
+
+    public void replace(Tree next) {
+        tree = next;
+    }
+
+    public StateView freezeFields() throws IOException {
+        return freezer.freeze();
+    }
+
+    /** Replaces the fields by all that is left in {@code in}. */
+    public void restoreFields(SnapshotReader in) throws IOException {
+        restorer.restore(in);
+        if (in.read() >= 0) {
+            throw unreadFields();
+        }
+    }
+
+    private static IOException unreadFields() {
+        return new IOException("the state has a snapshot that this MapService does not read: start the service that"
+                + " wrote it, or override restoreFields and freezeFields");
+    }
+
+    /** The fields, followed by every entry. */
+    public StateView freezeWhole() throws IOException {
+        StateView fields = freezeFields();
+        StateMap entries = view();
+        return new StateView() {
+            @Override
+            public void write(SnapshotWriter out) throws IOException {
+                fields.write(out);
+                for (StateMap.Entry entry : entries.range(Bytes.EMPTY, Optional.empty())) {
+                    out.write(ENTRY);
+                    out.writeByteArray(entry.key().unsafeArray());
+                    out.writeByteArray(entry.value().unsafeArray());
+                }
+            }
+
+            @Override
+            public void close() {
+                fields.close();
+            }
+        };
+    }
+
+    /** Reads what {@link #freezeWhole} wrote. The tree gets another shape, which a service cannot see. */
+    public void restoreWhole(SnapshotReader in) throws IOException {
+        restorer.restore(in);
+        tree = Tree.empty(NodeSource.NONE);
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            if (next != ENTRY) {
+                throw unreadFields();
+            }
+            tree = tree.put(Bytes.wrap(in.readByteArray()), Bytes.wrap(in.readByteArray()), SequenceNumber.ZERO);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The map as one call of a service sees it. Writes make new trees, so dropping the transaction undoes them. */
+final class Transaction implements StateMap {
+    /** An operation has exceeded a limit of {@link StateMap}. The message is the same at every replica. */
+    static final class LimitException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private LimitException(String message) {
+            super(message);
+        }
+    }
+
+    private Tree tree;
+
+    /** The position of the writes; null if the map is read-only. */
+    private SequenceNumber at;
+
+    private int writes;
+    private long writtenBytes;
+
+    private Transaction(Tree tree, SequenceNumber at) {
+        this.tree = tree;
+        this.at = at;
+    }
+
+    static Transaction writing(Tree tree, SequenceNumber at) {
+        return new Transaction(tree, Objects.requireNonNull(at));
+    }
+
+    static Transaction reading(Tree tree) {
+        return new Transaction(tree, null);
+    }
+
+    /** Returns the tree with all writes. Later writes throw. */
+    Tree end() {
+        at = null;
+        return tree;
+    }
+
+    @Override
+    public Optional<Bytes> get(Bytes key) {
+        return tree.get(Objects.requireNonNull(key, "key"));
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        require(key.length(), MAX_KEY_BYTES, "bytes in a key");
+        require(value.length(), MAX_VALUE_BYTES, "bytes in a value");
+        count(key.length() + value.length());
+        tree = tree.put(key, value, at);
+    }
+
+    @Override
+    public boolean delete(Bytes key) {
+        count(key.length());
+        long before = tree.size();
+        tree = tree.delete(key, at);
+        return tree.size() < before;
+    }
+
+    private void count(int bytes) {
+        if (at == null) {
+            throw new IllegalStateException("the map can be changed only while an operation is executed");
+        }
+        require(writes + 1L, MAX_WRITES, "writes in one operation");
+        require(writtenBytes + bytes, MAX_WRITE_BYTES, "bytes written by one operation");
+        writes++;
+        writtenBytes += bytes;
+    }
+
+    private static void require(long actual, int limit, String what) {
+        if (actual > limit) {
+            throw new LimitException(actual + " " + what + ", but at most " + limit + " are allowed");
+        }
+    }
+
+    @Override
+    public Iterable<Entry> range(Bytes from, Optional<Bytes> to) {
+        Objects.requireNonNull(from, "from");
+        Objects.requireNonNull(to, "to");
+        Tree now = tree;
+        return () -> now.range(from, to);
+    }
+
+    @Override
+    public long size() {
+        return tree.size();
+    }
+
+    @Override
+    public long bytes() {
+        return tree.bytes();
+    }
+}

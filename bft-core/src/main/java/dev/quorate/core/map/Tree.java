@@ -1,0 +1,104 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One version of a map. Immutable: a write returns another tree, which shares all nodes but those on one path.
+ *
+ * <p>The shape follows from the sequence of writes and their positions alone: see {@link Edit}. It does not depend on the engine, on
+ * when nodes were written, or on restarts. So replicas that have executed the same operations have the same {@link MapRoot}.
+ */
+public final class Tree {
+    private final NodeSource source;
+
+    /** Null if the map is empty. */
+    private final Link root;
+
+    private final long size;
+    private final long bytes;
+    private final long changedBytes;
+
+    private Tree(NodeSource source, Link root, long size, long bytes, long changedBytes) {
+        this.source = source;
+        this.root = root;
+        this.size = size;
+        this.bytes = bytes;
+        this.changedBytes = changedBytes;
+    }
+
+    public static Tree empty(NodeSource source) {
+        return new Tree(source, null, 0, 0, 0);
+    }
+
+    /** The map with this root. Reads nothing yet. */
+    public static Tree of(MapRoot root, NodeSource source) {
+        return new Tree(source, new Link(root.node()), root.size(), root.bytes(), 0);
+    }
+
+    /** The number of entries. */
+    public long size() {
+        return size;
+    }
+
+    /** The length of all keys and values. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Grows with each write by about the memory that the write occupies until it is stored. */
+    long changedBytes() {
+        return changedBytes;
+    }
+
+    /** Visits only the nodes on the path to {@code key}. */
+    public Optional<Bytes> get(Bytes key) {
+        if (root == null) {
+            return Optional.empty();
+        }
+        Node node = root.follow(source);
+        int entry = node.floor(key);
+        while (entry >= 0 && node.level() > Node.LEAF) {
+            node = node.child(entry).follow(source);
+            entry = node.floor(key);
+        }
+        return entry >= 0 && node.key(entry).equals(key) ? Optional.of(node.value(entry, source)) : Optional.empty();
+    }
+
+    /** See {@link StateMap#range} and {@link Cursor}. */
+    public Iterator<StateMap.Entry> range(Bytes from, Optional<Bytes> to) {
+        return root == null ? Collections.emptyIterator() : new Cursor(root.follow(source), from, to, source);
+    }
+
+    /** The caller checks the lengths of key and value. */
+    public Tree put(Bytes key, Bytes value, SequenceNumber at) {
+        return apply(new Edit(source, at, key, Optional.of(value)));
+    }
+
+    /** Returns this tree if the key is absent. */
+    public Tree delete(Bytes key, SequenceNumber at) {
+        return apply(new Edit(source, at, key, Optional.empty()));
+    }
+
+    private Tree apply(Edit edit) {
+        Link next = edit.applyTo(root);
+        return edit.hasChanged()
+                ? new Tree(
+                        source,
+                        next,
+                        size + edit.addedEntries(),
+                        bytes + edit.addedBytes(),
+                        changedBytes + edit.changedBytes())
+                : this;
+    }
+
+    /** Hashes the unwritten nodes, and adds them to {@code encoded}, children first. Returns empty for an empty map. */
+    Optional<MapRoot> seal(Map<Link, Bytes> encoded) {
+        return Optional.ofNullable(root).map(link -> new MapRoot(link.seal(encoded), size, bytes));
+    }
+}

@@ -1,0 +1,63 @@
+package dev.quorate.core.storage;
+
+import dev.quorate.crypto.Bytes;
+import java.io.Closeable;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where a replica keeps the map of a {@link dev.quorate.core.MapService}: a durable table of records. The replica checks what it
+ * reads against digests, so an engine needs no order, no versions and no transactions beyond {@link #write}.
+ *
+ * <p>Nearly all records are nodes of a tree. A node's key has 45 bytes and begins with the position at which the node was made.
+ * Its value has a few KiB, seldom up to 1 MiB and 3 KiB, and never changes. Most nodes are written once and deleted once.
+ *
+ * <p>An engine that finds its own files corrupt throws a {@link StoreException} with {@link StoreException.Reason#DAMAGED}. The
+ * replica then calls {@link #setAside}, and rebuilds the map. Any other {@link StoreException} stops the replica.
+ *
+ * <p>{@link #get} and {@link #salvage} may be called by any thread at any time, even during {@link #setAside} and after
+ * {@link #close}, where they throw. The other methods are for one thread at a time.
+ */
+public interface StateEngine extends Closeable {
+    /**
+     * A write to one record.
+     *
+     * @param value empty to delete the record, which need not exist
+     */
+    record Change(Bytes key, Optional<Bytes> value) {
+        public static Change put(Bytes key, Bytes value) {
+            return new Change(key, Optional.of(value));
+        }
+
+        public static Change delete(Bytes key) {
+            return new Change(key, Optional.empty());
+        }
+    }
+
+    /** The value of a record; empty if there is none. */
+    Optional<Bytes> get(Bytes key) throws StoreException;
+
+    /**
+     * Applies changes in their order, all or none. If only the process ends, every write that has returned survives. A loss of
+     * power may undo the last writes, but none up to the last synced one, and never an earlier one without all later ones.
+     *
+     * @param sync whether to return only when this write and all before it would survive a loss of power
+     */
+    void write(List<Change> changes, boolean sync) throws StoreException;
+
+    /**
+     * Durably empties the engine, and keeps the old records for {@link #salvage}. If records are set aside already, those stay, and
+     * the present ones are deleted. An engine that is too damaged to be opened does this by itself.
+     */
+    void setAside() throws StoreException;
+
+    /** A record that was set aside, also before a restart; empty if there is none, or if it cannot be read. It may be wrong. */
+    Optional<Bytes> salvage(Bytes key);
+
+    /** Deletes what was set aside, if there is anything. */
+    void dropSalvage() throws StoreException;
+
+    /** Releases the engine. Closing again does nothing. */
+    @Override
+    void close() throws StoreException;
+}
