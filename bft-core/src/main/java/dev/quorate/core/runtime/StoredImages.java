@@ -24,7 +24,7 @@ final class StoredImages {
         for (int i = 0; i < digests.size(); i++) {
             chunks.add(new Snapshot.Chunk(digests.get(i), image.chunks().get(i)));
         }
-        return new Snapshot(at, Bytes.EMPTY, image.manifest(), chunks);
+        return new Snapshot(at, Bytes.EMPTY, Manifest.withMap(image.map(), image.manifest()), chunks);
     }
 
     /** The states that are not damaged, by position. */
@@ -39,7 +39,8 @@ final class StoredImages {
 
     /** @param known the chunks that were read: consecutive states share most of theirs */
     private static Optional<StateImage> read(StoredSnapshot snapshot, Map<Digest, Bytes> known) {
-        Optional<List<Digest>> digests = Manifest.chunkDigests(snapshot.manifest());
+        Bytes manifest = Manifest.withoutMap(snapshot.manifest());
+        Optional<List<Digest>> digests = Manifest.chunkDigests(manifest);
         if (!snapshot.isComplete() || !digests.equals(Optional.of(snapshot.chunkDigests()))) {
             return Optional.empty();
         }
@@ -54,6 +55,6 @@ final class StoredImages {
             }
             chunks.add(known.get(digest));
         }
-        return Optional.of(StateImage.of(snapshot.manifest(), chunks));
+        return Optional.of(StateImage.of(manifest, chunks).with(Manifest.mapOf(snapshot.manifest())));
     }
 }

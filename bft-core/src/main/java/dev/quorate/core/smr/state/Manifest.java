@@ -1,6 +1,7 @@
 package dev.quorate.core.smr.state;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.MapRoot;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
@@ -16,6 +17,9 @@ import java.util.Optional;
  * <p>One that is too long for a message is sent in <em>pages</em>, and its <em>top</em> has the digests of these: the number of
  * pages, negated (8), and the digests. The top of a shorter one is the manifest itself. The root of a state is a digest of the
  * top, so that whoever fetches the state can check the top, then the pages, then the chunks.
+ *
+ * <p>If the state has a map, a marker (8) and the {@link MapRoot} precede the top in a message, and the manifest in a store. The
+ * root then covers the map directly, so that a proof of an entry needs only the digest of the top.
  */
 public final class Manifest {
     /** How many digests go into one message. */
@@ -23,6 +27,13 @@ public final class Manifest {
 
     private static final int PAGE_BYTES = StateImage.CHUNK_BYTES;
     private static final byte[] DOMAIN = "quorate-checkpoint\0".getBytes(StandardCharsets.US_ASCII);
+
+    private static final byte[] MAP_DOMAIN = "quorate-checkpoint-map\0".getBytes(StandardCharsets.US_ASCII);
+
+    /** Neither a length nor a negated number of pages. */
+    private static final long MAP_MARKER = Long.MIN_VALUE;
+
+    private static final int MAP_BYTES = Long.BYTES + MapRoot.BYTES;
 
     private Manifest() {}
 
@@ -34,10 +45,45 @@ public final class Manifest {
         return Bytes.wrap(manifest.array());
     }
 
-    /** The root digest of a state with this top at one sequence number. */
+    /** The root digest of a state at one sequence number, from its top, which may be {@linkplain #withMap preceded by a map}. */
     public static Digest root(SequenceNumber at, Bytes top) {
+        return root(at, Digest.sha256(withoutMap(top)), mapOf(top));
+    }
+
+    /** The root digest of a state at one sequence number, from the digest of its top alone. */
+    public static Digest root(SequenceNumber at, Digest top, Optional<MapRoot> map) {
         byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(at.value()).array();
-        return Digest.sha256(DOMAIN, number, Digest.sha256(top).toArray());
+        return map.isEmpty()
+                ? Digest.sha256(DOMAIN, number, top.toArray())
+                : Digest.sha256(
+                        MAP_DOMAIN, number, top.toArray(), map.get().encode().unsafeArray());
+    }
+
+    /** Puts the root of a map, if there is one, before a manifest or a top. */
+    public static Bytes withMap(Optional<MapRoot> map, Bytes manifest) {
+        if (map.isEmpty()) {
+            return manifest;
+        }
+        return Bytes.wrap(ByteBuffer.allocate(MAP_BYTES + manifest.length())
+                .putLong(MAP_MARKER)
+                .put(map.get().encode().unsafeBuffer())
+                .put(manifest.unsafeBuffer())
+                .array());
+    }
+
+    /** The first argument of {@link #withMap}. */
+    public static Optional<MapRoot> mapOf(Bytes joined) {
+        ByteBuffer in = joined.unsafeBuffer();
+        return in.remaining() >= MAP_BYTES && in.getLong() == MAP_MARKER
+                ? Optional.of(MapRoot.read(in))
+                : Optional.empty();
+    }
+
+    /** The second argument of {@link #withMap}. */
+    public static Bytes withoutMap(Bytes joined) {
+        return mapOf(joined).isEmpty()
+                ? joined
+                : joined.last(joined.length() - MAP_BYTES).compact();
     }
 
     /** The digests of the chunks that a manifest names; empty if it contradicts itself. */

@@ -3,6 +3,7 @@ package dev.quorate.core.smr.state;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotPart;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.map.MapRoot;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.ByteArrayInputStream;
@@ -27,6 +28,8 @@ import java.util.Optional;
  * it. The manifest of a large state is sent in pages: see {@link Manifest}. Immutable. Only a chunk has to fit into an
  * array, so a state may be larger.
  *
+ * <p>The map of a {@link dev.quorate.core.MapService} stays in its engine: the image holds only its root.
+ *
  * <p>The replica's bookkeeping has chunks of its own, so that its length does not decide where the service's are cut;
  * so has each {@link SnapshotPart}. Everything else is cut into chunks of {@value #CHUNK_BYTES} bytes.
  *
@@ -46,19 +49,37 @@ public final class StateImage {
     private final Bytes manifest;
     private final List<Bytes> chunks;
 
-    private StateImage(Bytes manifest, List<Bytes> chunks) {
+    private final Optional<MapRoot> map;
+
+    private StateImage(Bytes manifest, List<Bytes> chunks, Optional<MapRoot> map) {
+        this.map = map;
         this.manifest = manifest;
         this.chunks = List.copyOf(chunks);
     }
 
     /** Puts an image together from verified parts. */
     public static StateImage of(Bytes manifest, List<Bytes> chunks) {
-        return new StateImage(manifest, chunks);
+        return new StateImage(manifest, chunks, Optional.empty());
+    }
+
+    /** The same state with this map. */
+    public StateImage with(Optional<MapRoot> root) {
+        return new StateImage(manifest, chunks, root);
+    }
+
+    /** The root of the service's map; empty if it has none, or an empty one. */
+    public Optional<MapRoot> map() {
+        return map;
+    }
+
+    /** What stands for all but the map in the state's root. */
+    public Digest topDigest() {
+        return Digest.sha256(Manifest.top(manifest));
     }
 
     /** The root digest of this state at one sequence number, as sent in CHECKPOINTs. */
     public Digest root(SequenceNumber at) {
-        return Manifest.root(at, Manifest.top(manifest));
+        return Manifest.root(at, topDigest(), map);
     }
 
     public Bytes manifest() {
@@ -77,7 +98,7 @@ public final class StateImage {
     /** Part 0 is the manifest or its top, then come its pages, if it has any, and the chunks; empty if there is none. */
     public Bytes part(int number) {
         if (number == 0) {
-            return Manifest.top(manifest);
+            return Manifest.withMap(map, Manifest.top(manifest));
         }
         int pages = Manifest.pages(manifest);
         int chunk = number - 1 - pages;
@@ -202,7 +223,7 @@ public final class StateImage {
         /** The image of all that was written. To be called once. */
         public StateImage build() {
             endChunk();
-            return new StateImage(Manifest.of(length, digests), chunks);
+            return of(Manifest.of(length, digests), chunks);
         }
 
         private void endChunk() {
