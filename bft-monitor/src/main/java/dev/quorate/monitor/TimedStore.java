@@ -5,6 +5,7 @@ import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.Snapshot;
+import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import io.micrometer.core.instrument.Timer;
 import java.util.List;
@@ -43,6 +44,11 @@ record TimedStore(ReplicaStore store, Timer appends, Timer checkpoints) implemen
     @Override
     public void endRejoin() throws StoreException {
         store.endRejoin();
+    }
+
+    @Override
+    public StateEngine openEngine() throws StoreException {
+        return store.openEngine();
     }
 
     @Override

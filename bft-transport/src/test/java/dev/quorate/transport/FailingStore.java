@@ -5,6 +5,7 @@ import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.Snapshot;
+import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import java.util.List;
 import java.util.function.Predicate;
@@ -42,6 +43,11 @@ record FailingStore(ReplicaStore store, Predicate<List<LogEntry>> fails) impleme
     @Override
     public void endRejoin() throws StoreException {
         store.endRejoin();
+    }
+
+    @Override
+    public StateEngine openEngine() throws StoreException {
+        return store.openEngine();
     }
 
     @Override

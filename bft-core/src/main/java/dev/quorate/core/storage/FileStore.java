@@ -25,6 +25,7 @@ public final class FileStore implements ReplicaStore {
     private final Disk disk;
     private final StoreOwner owner;
     private final FileStoreSettings settings;
+    private final Engines engines;
     private final Closeable lock;
     private final SnapshotFiles snapshots;
     private final Object logLock = new Object();
@@ -40,10 +41,16 @@ public final class FileStore implements ReplicaStore {
     private volatile boolean closed;
 
     private FileStore(
-            Disk disk, StoreOwner owner, FileStoreSettings settings, Closeable lock, SnapshotFiles snapshots) {
+            Disk disk,
+            StoreOwner owner,
+            FileStoreSettings settings,
+            Engines engines,
+            Closeable lock,
+            SnapshotFiles snapshots) {
         this.disk = disk;
         this.owner = owner;
         this.settings = settings;
+        this.engines = engines;
         this.lock = lock;
         this.snapshots = snapshots;
         this.interrupted = failed(disk, null);
@@ -64,19 +71,29 @@ public final class FileStore implements ReplicaStore {
 
     /** The same with custom settings. */
     public static StoreProvider in(Path directory, FileStoreSettings settings) {
-        return on(new DirectoryDisk(directory), settings);
+        Disk disk = new DirectoryDisk(directory);
+        return owner -> open(disk, owner, settings, Engines.ROCKSDB_IF_AVAILABLE);
     }
 
-    /** A store on a custom {@link Disk}. */
+    /**
+     * Like {@link #in(Path, Durability)}, but a new map of a {@link dev.quorate.core.MapService} is held on the heap, with a journal
+     * on disk, even if RocksDB is available. A store that has a map already keeps its engine.
+     */
+    public static StoreProvider withHeapEngine(Path directory, Durability durability) {
+        return on(new DirectoryDisk(directory), FileStoreSettings.of(durability));
+    }
+
+    /** A store on a custom {@link Disk}. A new map is held on the heap, with a journal on that disk. */
     public static StoreProvider on(Disk disk, FileStoreSettings settings) {
-        return owner -> open(disk, owner, settings);
+        return owner -> open(disk, owner, settings, Engines.HEAP);
     }
 
-    private static OpenedStore open(Disk disk, StoreOwner owner, FileStoreSettings settings) throws StoreException {
+    private static OpenedStore open(Disk disk, StoreOwner owner, FileStoreSettings settings, Engines engines)
+            throws StoreException {
         try {
             Closeable lock = StoreLock.take(disk);
             try {
-                return open(disk, owner, settings, lock);
+                return open(disk, owner, settings, engines, lock);
             } catch (IOException | RuntimeException e) {
                 lock.close();
                 throw e;
@@ -89,7 +106,8 @@ public final class FileStore implements ReplicaStore {
         }
     }
 
-    private static OpenedStore open(Disk disk, StoreOwner owner, FileStoreSettings settings, Closeable lock)
+    private static OpenedStore open(
+            Disk disk, StoreOwner owner, FileStoreSettings settings, Engines engines, Closeable lock)
             throws IOException {
         StoreReader.Reading reading = StoreReader.read(disk);
         if (reading.identity().isPresent() && !reading.identity().get().owner().equals(owner)) {
@@ -107,7 +125,7 @@ public final class FileStore implements ReplicaStore {
             return MemoryStore.beside(disk, reading, lock);
         }
         SnapshotFiles snapshots = new SnapshotFiles(disk, reading.snapshots());
-        FileStore store = new FileStore(disk, owner, settings, lock, snapshots);
+        FileStore store = new FileStore(disk, owner, settings, engines, lock, snapshots);
         if (!reading.isLost()) { // Else everything stays as it is, for whoever wants to know what happened.
             store.log = LogFiles.open(disk, reading, settings);
             snapshots.discardBelow(new SequenceNumber(reading.log().state.floor()));
@@ -240,6 +258,22 @@ public final class FileStore implements ReplicaStore {
         }
     }
 
+    /**
+     * Opens the engine that the store began with. A new map goes into RocksDB if {@code bft-state-rocksdb} is on the class path and
+     * its native library loads. Otherwise it is held on the heap, with a journal on disk.
+     */
+    @Override
+    public StateEngine openEngine() throws StoreException {
+        checkOpen();
+        try {
+            return engines.open(disk, settings);
+        } catch (StoreException e) {
+            throw e;
+        } catch (IOException e) {
+            throw failed(disk, e);
+        }
+    }
+
     @Override
     public void close() throws StoreException {
         synchronized (logLock) {
@@ -262,7 +296,7 @@ public final class FileStore implements ReplicaStore {
         }
     }
 
-    private interface Attempt {
+    interface Attempt {
         void run() throws IOException;
     }
 
@@ -299,7 +333,7 @@ public final class FileStore implements ReplicaStore {
         }
     }
 
-    private static StoreException failed(Disk disk, IOException cause) {
+    static StoreException failed(Disk disk, IOException cause) {
         String why = cause == null ? "interrupted" : PrivateFiles.explain(cause);
         return new StoreException(
                 Reason.FAILED,

@@ -27,6 +27,14 @@ final class Layout {
     /** What a name ends in while the file is being written. */
     static final String ASIDE = ".new";
 
+    static final String JOURNAL = "map-journal";
+    /** The journal while it is being rewritten. Not {@link #ASIDE}: the store deletes those files while the engine runs. */
+    static final String NEXT_JOURNAL = JOURNAL + ".next";
+    /** The journal that was set aside. */
+    static final String OLD_JOURNAL = JOURNAL + ".old";
+    /** The only subdirectory. A {@link Disk} does not list it. */
+    static final String ROCKSDB = "map-rocksdb";
+
     private static final String SEGMENT = "log-";
     private static final String SNAPSHOT = "snapshot-";
     private static final String CHUNK = "chunk-";

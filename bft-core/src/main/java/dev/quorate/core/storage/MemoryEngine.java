@@ -1,6 +1,8 @@
 package dev.quorate.core.storage;
 
 import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,7 @@ import java.util.Optional;
 /** An engine on the heap that keeps nothing beyond the process: for the mode {@code memory}, and for tests. Thread-safe. */
 public final class MemoryEngine implements StateEngine {
     private Map<Bytes, Bytes> records = new HashMap<>();
+    private long bytes;
 
     /** Null if nothing is set aside. */
     private Map<Bytes, Bytes> aside;
@@ -21,18 +24,38 @@ public final class MemoryEngine implements StateEngine {
     @Override
     public synchronized void write(List<Change> changes, boolean sync) {
         for (Change change : changes) {
+            Bytes key = change.key();
+            Bytes old;
             if (change.value().isPresent()) {
-                records.put(change.key().compact(), change.value().get().compact());
+                old = records.put(key.compact(), change.value().get().compact());
+                bytes += key.length() + change.value().get().length();
             } else {
-                records.remove(change.key());
+                old = records.remove(key);
             }
+            bytes -= old == null ? 0 : key.length() + old.length();
         }
+    }
+
+    /** A copy of the records, in the order of their keys. */
+    List<Change> records() {
+        List<Change> all = new ArrayList<>();
+        synchronized (this) {
+            records.forEach((key, value) -> all.add(Change.put(key, value)));
+        }
+        all.sort(Comparator.comparing(Change::key));
+        return all;
+    }
+
+    /** The total length of the records' keys and values, with {@code overhead} more bytes for each record. */
+    synchronized long bytes(int overhead) {
+        return bytes + (long) records.size() * overhead;
     }
 
     @Override
     public synchronized void setAside() {
         aside = aside == null ? records : aside;
         records = new HashMap<>();
+        bytes = 0;
     }
 
     @Override

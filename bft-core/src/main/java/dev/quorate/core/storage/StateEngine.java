@@ -15,8 +15,8 @@ import java.util.Optional;
  * <p>An engine that finds its own files corrupt throws a {@link StoreException} with {@link StoreException.Reason#DAMAGED}. The
  * replica then calls {@link #setAside}, and rebuilds the map. Any other {@link StoreException} stops the replica.
  *
- * <p>{@link #get} and {@link #salvage} may be called by any thread at any time, even during {@link #setAside} and after
- * {@link #close}, where they throw. The other methods are for one thread at a time.
+ * <p>{@link #get} and {@link #salvage} may be called by any thread at any time, even during {@link #setAside} and
+ * {@link #close}. Once a durable engine is closed, {@code get} throws and {@code salvage} finds nothing. The other methods are for one thread at a time.
  */
 public interface StateEngine extends Closeable {
     /**

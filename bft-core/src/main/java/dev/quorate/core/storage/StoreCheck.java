@@ -102,6 +102,7 @@ public final class StoreCheck {
                     + file.chunks().size() + " chunks");
             checkChunks(disk, file, findings);
         }
+        Engines.describe(disk).ifPresent(engine -> contents.add("map: " + engine + ", not checked"));
         return new Report(reading.identity().map(IdentityFile::owner), reading.condition(), contents, findings);
     }
 

@@ -30,6 +30,11 @@ public final class DirectoryDisk implements Disk {
         this.directory = directory.toAbsolutePath();
     }
 
+    /** The directory, as an absolute path. */
+    public Path directory() {
+        return directory;
+    }
+
     @Override
     public List<String> list() throws IOException {
         List<String> names = new ArrayList<>();

@@ -1,0 +1,94 @@
+package dev.quorate.core.storage;
+
+import dev.quorate.core.storage.disk.DirectoryDisk;
+import dev.quorate.core.storage.disk.Disk;
+import dev.quorate.crypto.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Which engine a {@link FileStore} takes for a new map. A map that exists stays in its engine. */
+enum Engines {
+    HEAP,
+    ROCKSDB_IF_AVAILABLE;
+
+    private static final Logger LOG = LoggerFactory.getLogger(FileStore.class);
+
+    StateEngine open(Disk disk, FileStoreSettings settings) throws IOException {
+        if (!(disk instanceof DirectoryDisk local)) {
+            return JournalEngine.open(disk, settings);
+        }
+        Path database = local.directory().resolve(Layout.ROCKSDB);
+        boolean inRocksDb = hasRocksDb(disk);
+        if (!inRocksDb && hasJournal(disk)) {
+            LOG.info(onHeap(disk, "the store began with this engine"));
+            return JournalEngine.open(disk, settings);
+        }
+        if (!inRocksDb && this == HEAP) {
+            LOG.info(onHeap(disk, "the program asked for this engine"));
+            return JournalEngine.open(disk, settings);
+        }
+        StateEngineProvider rocksDb;
+        try {
+            rocksDb = loadRocksDb();
+        } catch (IOException e) {
+            if (inRocksDb) {
+                throw unavailable(database, e);
+            }
+            LOG.warn(onHeap(disk, e.getMessage()));
+            return JournalEngine.open(disk, settings);
+        }
+        LOG.info("The map is kept in RocksDB, in {}. It may be larger than the heap", database);
+        return rocksDb.open(database);
+    }
+
+    /** Names the engine that holds the store's map; empty if there is no map. */
+    static Optional<String> describe(Disk disk) throws IOException {
+        if (hasRocksDb(disk)) {
+            return Optional.of("in RocksDB");
+        }
+        return hasJournal(disk) ? Optional.of("in a journal") : Optional.empty();
+    }
+
+    private static boolean hasRocksDb(Disk disk) throws IOException {
+        return disk instanceof DirectoryDisk local
+                && PrivateFiles.exists(local.directory().resolve(Layout.ROCKSDB));
+    }
+
+    private static boolean hasJournal(Disk disk) throws IOException {
+        List<String> names = disk.list();
+        return names.contains(Layout.JOURNAL) || names.contains(Layout.OLD_JOURNAL);
+    }
+
+    private static StateEngineProvider loadRocksDb() throws IOException {
+        try {
+            StateEngineProvider provider = ServiceLoader.load(StateEngineProvider.class)
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("bft-state-rocksdb is not on the class path"));
+            provider.load();
+            return provider;
+        } catch (ServiceConfigurationError | LinkageError e) {
+            throw new IOException("bft-state-rocksdb does not load: " + e, e);
+        }
+    }
+
+    private static String onHeap(Disk disk, String reason) {
+        return "The map is held on the heap, with a journal in " + disk + " (" + reason
+                + "). It must fit into the heap, and each start reads all of it";
+    }
+
+    private static StoreException unavailable(Path database, IOException cause) {
+        return new StoreException(
+                StoreException.Reason.FAILED,
+                "the map in " + database + " needs RocksDB, but " + cause.getMessage()
+                        + ". Run the replica with bft-state-rocksdb on a machine where its native library loads. Or, if the"
+                        + " other replicas are healthy, delete that directory: the replica then fetches the map from them,"
+                        + " and holds it on the heap",
+                cause);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quorate.core.storage;
+
+import dev.quorate.core.storage.Journal.Head;
+import dev.quorate.core.storage.StateEngine.Change;
+import dev.quorate.core.storage.disk.Disk;
+import dev.quorate.core.storage.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads a {@link Journal} into memory. Writes nothing, and allocates nothing that the file is too short for. */
+final class JournalReader {
+    private static final int WINDOW_BYTES = 64 << 10;
+
+    /**
+     * The condition of a journal.
+     *
+     * @param isDamaged whether a synced write cannot be read
+     * @param cleanHead present if both copies of the head are sound, and the file ends where the newer one says
+     */
+    record Result(boolean isDamaged, Optional<Head> cleanHead) {}
+
+    private record Entry(Change change, EntryFormat.Header header) {}
+
+    private final DiskFile file;
+    private final long size;
+    private ByteBuffer window = ByteBuffer.allocate(0);
+    private long windowStart;
+
+    private JournalReader(DiskFile file) throws IOException {
+        this.file = file;
+        this.size = file.size();
+    }
+
+    /** Applies the journal's writes, up to the first that is incomplete. */
+    static Result replay(Disk disk, MemoryEngine into) throws IOException {
+        try (DiskFile file = disk.openToRead(Layout.JOURNAL)) {
+            List<Head> heads = new ArrayList<>();
+            Head.read(disk, file, 0).ifPresent(heads::add);
+            Head.read(disk, file, 1).ifPresent(heads::add);
+            Optional<Head> newest = heads.stream().max(Comparator.comparingLong(Head::syncedEnd));
+            if (newest.isEmpty()) {
+                return new Result(true, Optional.empty());
+            }
+            long synced = newest.get().syncedEnd();
+            long end = new JournalReader(file).replay(newest.get().id(), into);
+            boolean clean = heads.size() == 2 && end == synced && file.size() == end;
+            return new Result(end < synced, clean ? newest : Optional.empty());
+        }
+    }
+
+    /** Returns where the last complete group ends. */
+    private long replay(int id, MemoryEngine into) throws IOException {
+        List<Change> group = new ArrayList<>();
+        long end = Journal.START;
+        long offset = end;
+        for (Entry entry = entryAt(offset); entry != null && entry.header().reported() == id; entry = entryAt(offset)) {
+            group.add(entry.change());
+            offset += entry.header().entryBytes();
+            if (entry.header().isLast()) {
+                into.write(group, false);
+                group.clear();
+                offset += Math.floorMod(-offset, Layout.BLOCK_BYTES);
+                end = offset;
+            }
+        }
+        return end;
+    }
+
+    /** Applies every change that is still readable, whatever lies between them. */
+    static void salvage(Disk disk, String name, MemoryEngine into) {
+        try (DiskFile file = disk.openToRead(name)) {
+            JournalReader reader = new JournalReader(file);
+            for (long offset = Journal.START; offset < reader.size; ) {
+                Entry entry = reader.entryAt(offset);
+                if (entry != null) {
+                    into.write(List.of(entry.change()), false);
+                }
+                offset += entry == null ? EntryFormat.ALIGNMENT : entry.header().entryBytes();
+            }
+        } catch (IOException e) {
+            // The rest of the records will come from peers.
+        }
+    }
+
+    /** Null if no sound entry begins there. Offsets must not decrease from call to call. */
+    private Entry entryAt(long offset) throws IOException {
+        if (offset + EntryFormat.HEADER_BYTES > size) {
+            return null;
+        }
+        if (offset + EntryFormat.HEADER_BYTES > windowStart + window.limit()) {
+            windowStart = offset;
+            window = ByteBuffer.wrap(Layout.readExactly(file, offset, (int) Math.min(WINDOW_BYTES, size - offset)));
+        }
+        EntryFormat.Header header = Journal.FORMAT.header(window.position((int) (offset - windowStart)), (int) offset);
+        if (header == null || offset + header.entryBytes() > size) {
+            return null;
+        }
+        byte[] payload = Layout.readExactly(file, offset + EntryFormat.HEADER_BYTES, header.length());
+        if (EntryFormat.checksum(payload) != header.payloadChecksum()) {
+            return null;
+        }
+        return Journal.decode(header.number(), payload)
+                .map(change -> new Entry(change, header))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,24 @@
+package dev.quorate.core.storage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * How {@link FileStore} finds {@code bft-state-rocksdb}, through {@link java.util.ServiceLoader}. To use an engine of your own,
+ * implement {@link ReplicaStore#openEngine} instead.
+ */
+public interface StateEngineProvider {
+    /**
+     * Loads the native library, unless it is loaded already.
+     *
+     * @throws IOException if the library does not run on this machine; the message says why
+     */
+    void load() throws IOException;
+
+    /**
+     * Opens the engine, after {@link #load}. The caller holds the store's lock.
+     *
+     * @param directory for this engine alone; need not exist
+     */
+    StateEngine open(Path directory) throws StoreException;
+}
