@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.map.ServiceMap;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
@@ -65,8 +66,12 @@ public abstract class MapService implements ReplicatedService {
 
     /** See {@link #snapshot}. */
     @Override
-    public final Optional<StateView> freeze() throws IOException {
-        return Optional.of(map.freezeWhole());
+    public final Optional<StateView> freeze() {
+        try {
+            return Optional.of(map.freezeWhole());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Reads what {@link #snapshot} wrote, up to the end of {@code in}. A replica does not call it. */

@@ -77,6 +77,17 @@ public final class KvClient implements AutoCloseable {
         return invoke(new KvOperation.Noop(padding, resultBytes), Padding.class).thenApply(result -> null);
     }
 
+    /** Puts generated entries: see {@link KvOperation.Fill}. */
+    public CompletableFuture<Void> fill(long first, int count, int valueBytes) {
+        return invoke(new KvOperation.Fill(first, count, valueBytes), Done.class)
+                .thenApply(done -> null);
+    }
+
+    /** Takes one step of the {@linkplain KvOperation.Migrate migration}, and tells how many entries are left. */
+    public CompletableFuture<Long> migrate() {
+        return invoke(new KvOperation.Migrate(), Count.class).thenApply(Count::count);
+    }
+
     private <R extends KvResult> CompletableFuture<R> invoke(KvOperation operation, Class<R> expected) {
         return client.invoke(OperationFormat.encode(operation)).thenApply(answer -> read(answer, expected));
     }

@@ -17,7 +17,7 @@ public final class KvLimits {
     public static final int MAX_SCAN_ENTRIES = 10_000;
     /** What a store holds if nobody says otherwise: keys, values, and {@link #ENTRY_OVERHEAD_BYTES} for each entry. */
     public static final long DEFAULT_STORE_BYTES = 256L << 20;
-    /** Roughly what an entry costs in memory beside its key and its value. */
+    /** What an entry counts towards the quota beside its key and its value. */
     public static final int ENTRY_OVERHEAD_BYTES = 128;
 
     /** The largest operation, a compare-and-set, has a key and two values; 64 bytes are for codes and lengths. */

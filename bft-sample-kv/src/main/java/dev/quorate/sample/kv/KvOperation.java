@@ -1,6 +1,7 @@
 package dev.quorate.sample.kv;
 
 import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -77,6 +78,54 @@ public sealed interface KvOperation {
             requireInRange(0, KvLimits.MAX_VALUE_BYTES, resultBytes, "the size of the reply");
         }
     }
+
+    /**
+     * Puts generated entries, to make a large store for measurements. The result is {@link KvResult.Done}, or a refusal unless the
+     * store has room for all of them as new entries.
+     *
+     * @param first the number of the first entry: see {@link #key}
+     * @param count from 1 to {@link #maxCount}
+     */
+    record Fill(long first, int count, int valueBytes) implements KvOperation {
+        private static final int MAX_COUNT = 4096;
+        private static final int MAX_BYTES = 1 << 20;
+
+        public Fill {
+            requireInRange(0, KvLimits.MAX_VALUE_BYTES, valueBytes, "the size of a value");
+            requireInRange(1, maxCount(valueBytes), count, "the number of entries");
+            if (first < 0 || first > Long.MAX_VALUE - count) {
+                throw new IllegalArgumentException("the number of the first entry is out of range: " + first);
+            }
+        }
+
+        /** How many entries with such values one operation may put. */
+        public static int maxCount(int valueBytes) {
+            return Math.min(MAX_COUNT, MAX_BYTES / Math.max(1, valueBytes));
+        }
+
+        /** The key of an entry: its number in 8 bytes, big-endian. */
+        public static Bytes key(long number) {
+            return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+        }
+
+        /** The value of an entry: the output of SplitMix64, which no engine can compress. */
+        Bytes value(long number) {
+            ByteBuffer value = ByteBuffer.allocate(valueBytes + Long.BYTES);
+            for (long step = number * KvLimits.MAX_VALUE_BYTES; value.position() < valueBytes; ) {
+                long mixed = ++step * 0x9e3779b97f4a7c15L;
+                mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
+                mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
+                value.putLong(mixed ^ (mixed >>> 31));
+            }
+            return Bytes.wrap(value.array(), 0, valueBytes);
+        }
+    }
+
+    /**
+     * Moves some entries of a store in the old form to the map: see {@link KeyValueStore}. Result: a {@link KvResult.Count} of the
+     * entries that are left, which is 0 once the store has migrated. Send it only when all replicas run a release that knows it.
+     */
+    record Migrate() implements KvOperation {}
 
     private static void requireAtMost(int maxBytes, Bytes bytes, String what) {
         if (bytes.length() > maxBytes) {

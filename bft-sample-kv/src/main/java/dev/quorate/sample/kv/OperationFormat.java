@@ -3,7 +3,9 @@ package dev.quorate.sample.kv;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvOperation.CompareAndSet;
 import dev.quorate.sample.kv.KvOperation.Delete;
+import dev.quorate.sample.kv.KvOperation.Fill;
 import dev.quorate.sample.kv.KvOperation.Get;
+import dev.quorate.sample.kv.KvOperation.Migrate;
 import dev.quorate.sample.kv.KvOperation.Noop;
 import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvOperation.Scan;
@@ -18,6 +20,14 @@ public final class OperationFormat {
     private static final int SCAN = 5;
     private static final int SIZE = 6;
     private static final int NOOP = 7;
+    private static final int FILL = 8;
+    private static final int MIGRATE = 9;
+
+    /**
+     * Follows the codes that earlier releases did not know. They refused such operations, and their logs may hold some: a replay
+     * must refuse them again. No client has sent these random bytes by accident.
+     */
+    private static final Bytes MARK = Bytes.fromHex("bfce0f3b5e51a9c23bbcd1c115ebc3ba");
 
     private OperationFormat() {}
 
@@ -43,6 +53,14 @@ public final class OperationFormat {
             out.writeByte(SIZE);
         } else if (operation instanceof Noop noop) {
             out.writeByte(NOOP).writeBytes(noop.padding()).writeInt(noop.resultBytes());
+        } else if (operation instanceof Fill fill) {
+            out.writeByte(FILL)
+                    .writeBytes(MARK)
+                    .writeLong(fill.first())
+                    .writeInt(fill.count())
+                    .writeInt(fill.valueBytes());
+        } else if (operation instanceof Migrate) {
+            out.writeByte(MIGRATE).writeBytes(MARK);
         }
         return out.toByteArray();
     }
@@ -61,6 +79,9 @@ public final class OperationFormat {
 
     private static KvOperation read(StrictReader in) throws FormatException {
         int code = in.readByte();
+        if (code > NOOP && !in.readBytes().equals(MARK)) {
+            throw new FormatException("unknown operation " + code);
+        }
         return switch (code) {
             case PUT -> new Put(in.readBytes(), in.readBytes());
             case GET -> new Get(in.readBytes());
@@ -69,6 +90,8 @@ public final class OperationFormat {
             case SCAN -> new Scan(in.readBytes(), in.readOptionalBytes(), in.readInt());
             case SIZE -> new Size();
             case NOOP -> new Noop(in.readBytes(), in.readInt());
+            case FILL -> new Fill(in.readLong(), in.readInt(), in.readInt());
+            case MIGRATE -> new Migrate();
             default -> throw new FormatException("unknown operation " + code);
         };
     }

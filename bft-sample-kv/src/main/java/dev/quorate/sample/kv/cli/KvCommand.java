@@ -60,6 +60,7 @@ final class KvCommand extends KvProgram implements Runnable {
             TopCommand.class,
             DashCommand.class,
             VerifyCommand.class,
+            MigrateCommand.class,
             PutCommand.class,
             GetCommand.class,
             DeleteCommand.class,

@@ -17,26 +17,20 @@ final class KvInitCommand extends InitCommand {
     @Option(
             names = "--store-mib",
             paramLabel = "N",
-            description = {
-                "How much the store may hold, in MiB (default: 256).",
-                "Each replica needs about three times as much memory: see JAVA_TOOL_OPTIONS=-Xmx..."
-            })
-    private Integer storeMib;
+            description =
+                    "How much the store may hold, in MiB (default: ${DEFAULT-VALUE}). It cannot be changed later. The"
+                            + " entries are on disk, and take space only when they are written.")
+    private int storeMib = KvFolder.DEFAULT_STORE_MIB;
 
     @Override
     protected void requireOwnOptions() {
-        if (storeMib != null) {
-            requireRange("--store-mib", storeMib, 1, KvFolder.MAX_STORE_MIB);
-        }
+        requireRange("--store-mib", storeMib, 1, KvFolder.MAX_STORE_MIB);
     }
 
     @Override
     protected Map<String, String> makeOwnFiles(Path folder) throws IOException {
-        if (storeMib == null) {
-            return Map.of();
-        }
-        new KvFolder(folder).setStoreMib(storeMib);
-        return Map.of(KvFolder.STORE_FILE, "how much the store may hold");
+        new KvFolder(folder).describeNewStore(storeMib);
+        return Map.of(KvFolder.STORE_FILE, "the store's quota and form");
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.cli.local.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,7 +31,7 @@ public final class Rehearsal {
         ClusterFolder folder = ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1);
         List<Replica> replicas = new ArrayList<>();
         for (int id = 0; id < REPLICAS; id++) {
-            replicas.add(folder.start(id, new KeyValueStore()));
+            replicas.add(folder.start(id, KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES)));
         }
         PrintWriter nowhere = new PrintWriter(new StringWriter());
         for (String[] command : List.of(

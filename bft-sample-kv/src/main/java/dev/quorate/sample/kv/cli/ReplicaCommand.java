@@ -5,6 +5,8 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreException;
@@ -15,9 +17,11 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.operator.cli.HttpAddress;
 import dev.quorate.operator.cli.ReplicaChoice;
+import dev.quorate.operator.cli.Text;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.cli.local.ReplicaTraffic;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.sample.kv.cli.shared.KvProgram;
 import dev.quorate.transport.NettyRuntime;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
@@ -91,11 +95,12 @@ final class ReplicaCommand implements Callable<Integer> {
         String address = self.host() + ":" + self.port();
         Path firstStart = folder.firstStart(id);
         StoreProvider store = FileStore.in(folder.storeDirectory(id), durability);
+        KeyValueStore service = folder.store();
         Replica.Builder builder = Replica.builder()
                 .cluster(config)
                 .identity(identity)
                 .acceptChangedResults(acceptChangedResults)
-                .service(new KeyValueStore(folder.storeBytes()))
+                .service(service)
                 .storage(store)
                 .bootstrap(bootstrap || PrivateFiles.exists(firstStart))
                 .usig(folder.usigDirectory(id)) // With PBFT, too: the running cluster may go on with MinBFT.
@@ -105,7 +110,7 @@ final class ReplicaCommand implements Callable<Integer> {
         Replica replica = start(builder);
         endpoint.ifPresent(to -> to.watch(replica));
         Files.deleteIfExists(firstStart);
-        return serve(replica, address);
+        return serve(replica, service, address);
     }
 
     private ReplicaEndpoint endpoint() {
@@ -132,7 +137,7 @@ final class ReplicaCommand implements Callable<Integer> {
         }
     }
 
-    private int serve(Replica replica, String address) throws InterruptedException {
+    private int serve(Replica replica, KeyValueStore service, String address) throws InterruptedException {
         Thread stop = new Thread(() -> {
             replica.close();
             // The exit code of a signal would say that something went wrong.
@@ -143,6 +148,13 @@ final class ReplicaCommand implements Callable<Integer> {
             answerUntilEndOfInput(replica);
         }
         spec.commandLine().getOut().println("replica " + choice.id() + " listens on " + address);
+        if (!service.isMigrated() && awaitState(replica) && !service.isMigrated()) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "this store keeps its entries in the heap; once all replicas run this release, move them to disk: "
+                                    + KvProgram.COMMAND + " migrate " + Text.quote(choice.path()));
+        }
         while (replica.isRunning()) {
             Thread.sleep(CHECK_MILLIS);
         }
@@ -162,6 +174,21 @@ final class ReplicaCommand implements Callable<Integer> {
             return 0;
         }
         throw CliException.failure("replica " + choice.id() + " has stopped by itself; its log says why");
+    }
+
+    /** Waits until the replica has restored or fetched its state, and replayed its log. Returns false if it stops first. */
+    private static boolean awaitState(Replica replica) throws InterruptedException {
+        SequenceNumber logged = replica.status().ordered();
+        while (replica.isRunning()) {
+            ReplicaStatus status = replica.status();
+            if (status.rejoining().isEmpty()
+                    && status.executed().value()
+                            >= Math.max(logged.value(), status.stable().value())) {
+                return true;
+            }
+            Thread.sleep(CHECK_MILLIS);
+        }
+        return false;
     }
 
     private void answerUntilEndOfInput(Replica replica) {

@@ -106,7 +106,7 @@ final class Experiment {
             throws IOException, InterruptedException {
         LocalCluster cluster = create(plan);
         if (storeMib.isPresent()) {
-            cluster.folder().setStoreMib(storeMib.getAsInt());
+            cluster.folder().describeNewStore(storeMib.getAsInt());
         }
         keepIfAsked(cluster);
         cluster.start();

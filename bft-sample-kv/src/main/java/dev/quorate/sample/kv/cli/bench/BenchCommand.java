@@ -251,7 +251,7 @@ public final class BenchCommand implements Callable<Integer> {
         try {
             KvFolder folder = cluster.folder();
             if (stateMib != null) {
-                folder.setStoreMib(KvFolder.MAX_STORE_MIB);
+                folder.describeNewStore(KvFolder.MAX_STORE_MIB);
             }
             cluster.start();
             try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {

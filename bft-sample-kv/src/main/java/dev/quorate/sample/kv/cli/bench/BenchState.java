@@ -3,7 +3,6 @@ package dev.quorate.sample.kv.cli.bench;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.sample.kv.KvClient;
-import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,7 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** The state of {@code kv bench --state}: values that fill the store, and writes at random places between them. */
 record BenchState(int mib) {
-    static final int MAX_MIB = KvFolder.MAX_STORE_MIB / 2;
+    static final int MAX_MIB = 1024;
 
     /** With one such write beside each value, the largest state still fits into the store. */
     static final int MAX_WRITE_BYTES = 8 << 10;

@@ -47,6 +47,7 @@ public final class Wiring implements AutoCloseable {
         KvFolder own = folder(id);
         Files.createDirectory(own.path());
         Files.writeString(own.configFile(), yaml);
+        Files.copy(folder.storeFile(), own.storeFile());
         Files.move(folder.replicaKey(id), own.replicaKey(id));
         Files.move(folder.firstStart(id), own.firstStart(id));
         if (Files.exists(folder.usigDirectory(id))) {

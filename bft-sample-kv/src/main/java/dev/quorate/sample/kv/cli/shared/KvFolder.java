@@ -10,6 +10,7 @@ import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
 import java.io.IOException;
@@ -23,17 +24,21 @@ import java.util.Properties;
  * A folder with what a cluster needs: its configuration and everybody's keys.
  *
  * <p>That one folder holds the keys of all is for trying things on one machine. On several, each gets {@code
- * cluster.yaml}, {@code store.properties} if it is there, its own key, the file that says that it was never started, and
+ * cluster.yaml}, {@code store.properties}, its own key, the file that says that it was never started, and
  * for MinBFT its own USIG.
  */
 public record KvFolder(Path path) {
     public static final String HOST = "127.0.0.1";
-    /** The largest store that a state can be of, in MiB. */
-    public static final int MAX_STORE_MIB = 2048;
+    /** The largest quota of a store, in MiB. */
+    public static final int MAX_STORE_MIB = 1 << 20;
+
+    public static final int DEFAULT_STORE_MIB = (int) (KvLimits.DEFAULT_STORE_BYTES >> 20);
 
     public static final String STORE_FILE = "store.properties";
     private static final int MAX_STORE_FILE_BYTES = 1 << 16;
     private static final String STORE_KEY = "maxStoreMib";
+    private static final String FORM_KEY = "initialForm";
+    private static final String MAP = "map";
 
     /** Makes keys and a configuration; {@code ports} are those of the replicas, in the order of their ids. */
     public static KvFolder create(Path path, Protocol protocol, List<Integer> ports, int clients) throws IOException {
@@ -43,8 +48,10 @@ public record KvFolder(Path path) {
     /** The same for a cluster that differs from the usual one. */
     public static KvFolder create(Path path, Choices choices, List<Integer> ports, int clients) throws IOException {
         List<String> addresses = ports.stream().map(port -> HOST + ":" + port).toList();
-        return new KvFolder(
+        KvFolder folder = new KvFolder(
                 ClusterFolder.create(path, choices, addresses, clients).path());
+        folder.describeNewStore(DEFAULT_STORE_MIB);
+        return folder;
     }
 
     private ClusterFolder files() {
@@ -60,32 +67,60 @@ public record KvFolder(Path path) {
         return files().configFile();
     }
 
-    /** Says how much the store holds; there only if that is not the default. */
-    private Path storeFile() {
+    /** Describes the store's initial state. Earlier releases wrote it only for a quota other than the default. */
+    public Path storeFile() {
         return path.resolve(STORE_FILE);
     }
 
-    /** Has the store of a cluster that has not started yet hold so much. */
-    public void setStoreMib(int mib) throws IOException {
-        Files.writeString(storeFile(), STORE_KEY + "=" + mib + System.lineSeparator());
+    /** Lets a cluster that has not started yet begin on the map, with this quota. */
+    public void describeNewStore(int mib) throws IOException {
+        Files.write(
+                storeFile(),
+                List.of(
+                        "# Every replica needs this file. Do not change it once the cluster has started.",
+                        STORE_KEY + "=" + mib,
+                        FORM_KEY + "=" + MAP));
+    }
+
+    /** The store in its initial state. It begins in the old form unless the cluster was made on the map. */
+    public KeyValueStore store() throws IOException {
+        String form = storeProperties().getProperty(FORM_KEY);
+        if (form == null) {
+            return new KeyValueStore(storeBytes());
+        }
+        if (!form.strip().equals(MAP)) {
+            throw CliException.mistake(
+                    storeFile() + " has an unknown " + FORM_KEY + "; copy the file from another replica");
+        }
+        return KeyValueStore.onMap(storeBytes());
     }
 
     /** What the store holds at most, in bytes. */
     public long storeBytes() throws IOException {
-        if (!PrivateFiles.exists(storeFile())) {
-            return KvLimits.DEFAULT_STORE_BYTES;
-        }
-        Properties properties = new Properties();
         try {
-            properties.load(new StringReader(TextFiles.read(storeFile(), MAX_STORE_FILE_BYTES)));
-            int mib = Integer.parseInt(properties.getProperty(STORE_KEY, "").strip());
+            int mib = Integer.parseInt(
+                    storeProperties().getProperty(STORE_KEY, "").strip());
             if (mib >= 1 && mib <= MAX_STORE_MIB) {
                 return (long) mib << 20;
             }
-        } catch (IllegalArgumentException e) {
+        } catch (NumberFormatException e) {
             throw unusable(e);
         }
         throw unusable(null);
+    }
+
+    private Properties storeProperties() throws IOException {
+        Properties properties = new Properties();
+        if (!PrivateFiles.exists(storeFile())) {
+            properties.setProperty(STORE_KEY, String.valueOf(DEFAULT_STORE_MIB));
+            return properties;
+        }
+        try {
+            properties.load(new StringReader(TextFiles.read(storeFile(), MAX_STORE_FILE_BYTES)));
+            return properties;
+        } catch (IllegalArgumentException e) {
+            throw unusable(e);
+        }
     }
 
     private CliException unusable(Exception cause) {

@@ -1,4 +1,4 @@
-package dev.quorate.sample.kv;
+package dev.quorate.sample.kv.legacy;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotPart;

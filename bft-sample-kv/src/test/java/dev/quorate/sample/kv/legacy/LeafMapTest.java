@@ -1,4 +1,4 @@
-package dev.quorate.sample.kv;
+package dev.quorate.sample.kv.legacy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import dev.quorate.core.SnapshotPart;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.Leaf.Stored;
+import dev.quorate.sample.kv.legacy.Leaf.Stored;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

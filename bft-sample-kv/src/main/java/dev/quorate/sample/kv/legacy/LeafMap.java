@@ -1,9 +1,9 @@
-package dev.quorate.sample.kv;
+package dev.quorate.sample.kv.legacy;
 
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.Leaf.Stored;
+import dev.quorate.sample.kv.legacy.Leaf.Stored;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
