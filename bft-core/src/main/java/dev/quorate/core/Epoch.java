@@ -66,8 +66,19 @@ public record Epoch(long number, long renewals, SequenceNumber begin, Digest sta
         return (int) code == (int) other;
     }
 
+    /** The {@link #number} in a {@link #code}. */
+    public static long numberOf(long code) {
+        return Integer.toUnsignedLong((int) code);
+    }
+
+    /** What {@link #toString} returns for the epoch with this {@link #code}. */
+    public static String nameOf(long code) {
+        long renewals = code >>> HALF;
+        return "epoch " + numberOf(code) + (renewals == 0 ? "" : "." + renewals);
+    }
+
     @Override
     public String toString() {
-        return "epoch " + number + (renewals == 0 ? "" : "." + renewals);
+        return nameOf(code());
     }
 }

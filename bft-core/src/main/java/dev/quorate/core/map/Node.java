@@ -100,6 +100,16 @@ public final class Node {
 
     // --- reading
 
+    /** The encoding of a node that was read. */
+    public Bytes content() {
+        return Bytes.wrap(bytes);
+    }
+
+    /** The smallest key in or below this node. */
+    public Bytes firstKey() {
+        return key(0).compact();
+    }
+
     int level() {
         return bytes[0];
     }

@@ -99,6 +99,17 @@ public final class MessageValidator {
         return new MessageValidator(config, rules, List.of(), UiVerifier.NONE, MessageValidator::isNotVouched);
     }
 
+    /**
+     * Validates the STABLEs and HANDOVERs in a proof. The UIs that MinBFT's CHECKPOINTs quote are not verified: they say where
+     * streams start, which no proof depends on, and only replicas can verify those of some USIGs.
+     *
+     * @param rules must refuse all other messages
+     */
+    public static MessageValidator forProofs(ClusterConfig config, MessageRules rules) {
+        return new MessageValidator(
+                config, rules, List.of(), (replica, message, ui) -> true, MessageValidator::isNotVouched);
+    }
+
     private MessageValidator(
             ClusterConfig config,
             MessageRules rules,

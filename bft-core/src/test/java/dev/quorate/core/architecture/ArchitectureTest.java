@@ -186,6 +186,8 @@ class ArchitectureTest {
             "ClusterFolder -> storage.FileStore", "a replica that is started from a folder has its store there",
             "ReplicaStatus -> storage.Durability", "an operator sees what a replica's store promises",
             "MapService -> map.ServiceMap", "it holds the map, also outside a replica",
+            "StateProof -> proof.ProofContent", "a proof is decoded without a runtime",
+            "StateProof -> proof.ProofChecker", "and checked without one",
             "Replica -> runtime.ReplicaObserver", "a recorder is told all that a replica does",
             "Replica -> runtime.ReplicaSetup", "what the runtime starts a replica with",
             "Replica -> runtime.RuntimeProvider", "the runtime is found on the class path",

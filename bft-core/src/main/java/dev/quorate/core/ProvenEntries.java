@@ -1,0 +1,51 @@
+package dev.quorate.core;
+
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a {@link StateProof} has shown. The state at {@code position} had these entries, and no others from the query's first key up
+ * to {@link #completeUpTo}. It may have changed since. Immutable.
+ *
+ * @param epoch the epoch whose replicas vouch for the state
+ * @param position the checkpoint: the state after the batch with this sequence number
+ * @param query what was asked. Compare it with what you want to know: a valid proof may answer another question
+ * @param entries in the order of their keys
+ * @param rest the query for the remainder of the range, if a limit has cut the proof short
+ * @param firstKey the smallest key of the whole map, which every proof shows. A service can mark a state with it, for example one
+ *     whose data is not all in the map yet
+ */
+public record ProvenEntries(
+        Epoch epoch,
+        SequenceNumber position,
+        ProofQuery query,
+        List<StateMap.Entry> entries,
+        Optional<ProofQuery> rest,
+        Bytes firstKey) {
+
+    public ProvenEntries {
+        entries = List.copyOf(entries);
+    }
+
+    /** The end of the range that is proven, exclusive; empty for the end of the map. */
+    public Optional<Bytes> completeUpTo() {
+        return rest.map(ProofQuery::from).or(query::to);
+    }
+
+    /**
+     * The value of a key; empty if the key is proven to be absent.
+     *
+     * @throws IllegalArgumentException if the key is outside the range that is proven
+     */
+    public Optional<Bytes> get(Bytes key) {
+        if (key.compareTo(query.from()) < 0
+                || completeUpTo().filter(end -> key.compareTo(end) >= 0).isPresent()) {
+            throw new IllegalArgumentException("the proof does not cover this key");
+        }
+        return entries.stream()
+                .filter(entry -> entry.key().equals(key))
+                .map(StateMap.Entry::value)
+                .findFirst();
+    }
+}

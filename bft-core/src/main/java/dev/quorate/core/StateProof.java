@@ -1,0 +1,81 @@
+package dev.quorate.core;
+
+import dev.quorate.core.proof.ProofChecker;
+import dev.quorate.core.proof.ProofContent;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Evidence of what a range of a {@link StateMap} held at a stable checkpoint. Anybody who has the cluster's configuration can
+ * check it, without a key or a connection. Immutable.
+ *
+ * <p>A proof does not show that its entries are the newest. It reveals entries near its range, too.
+ */
+public final class StateProof {
+
+    /** The length of the largest proof. */
+    public static final int MAX_BYTES = 2 << 20;
+
+    private final Bytes encoded;
+    private final ProofContent content;
+
+    private StateProof(Bytes encoded) throws InvalidProofException {
+        this.encoded = encoded;
+        this.content = ProofContent.decode(encoded);
+    }
+
+    /**
+     * Reads what {@link #encode} wrote. This finds damage, but not forgery: call {@link #check}.
+     *
+     * @throws InvalidProofException if the bytes are not exactly one proof
+     */
+    public static StateProof decode(Bytes encoded) throws InvalidProofException {
+        return new StateProof(encoded);
+    }
+
+    /** Reads a proof from a file, as {@link #decode} does. Reads no more than {@link #MAX_BYTES} and one byte. */
+    public static StateProof read(Path file) throws IOException, InvalidProofException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return decode(Bytes.wrap(in.readNBytes(MAX_BYTES + 1)));
+        }
+    }
+
+    /** The proof as bytes, which later releases read, too. */
+    public Bytes encode() {
+        return encoded;
+    }
+
+    /**
+     * Verifies the proof, and returns what it shows.
+     *
+     * @param cluster a configuration that you trust: of the proof's epoch, or of an earlier one if the proof has the handovers
+     *     since then
+     * @throws InvalidProofException if it proves nothing to somebody who trusts that configuration
+     */
+    public ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
+        return ProofChecker.check(content, cluster);
+    }
+
+    /** The {@linkplain Epoch#number number} of the oldest configuration from which it claims to lead to its own epoch. Not verified. */
+    public long oldestEpoch() {
+        return content.oldestEpoch();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof StateProof that && encoded.equals(that.encoded);
+    }
+
+    @Override
+    public int hashCode() {
+        return encoded.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "proof of " + encoded.length() + " bytes";
+    }
+}

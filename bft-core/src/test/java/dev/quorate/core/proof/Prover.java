@@ -1,0 +1,156 @@
+package dev.quorate.core.proof;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Renewal;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.View;
+import dev.quorate.core.map.MapRoot;
+import dev.quorate.core.map.SealedMap;
+import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.Stable;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.StreamPosition;
+import dev.quorate.core.smr.state.Manifest;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.usig.UniqueIdentifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** A cluster with one map, which signs what a test asks for. Its epochs can end. */
+public final class Prover {
+
+    private static final Digest TOP = Digest.sha256(Bytes.EMPTY);
+
+    private final SealedMap map;
+    private final List<Bytes> handovers = new ArrayList<>();
+    private TestCluster cluster;
+
+    public Prover(TestCluster cluster, Map<Bytes, Bytes> entries) {
+        this.cluster = cluster;
+        this.map = new SealedMap(entries);
+    }
+
+    public static Bytes text(String text) {
+        return Bytes.wrap(text.getBytes(UTF_8));
+    }
+
+    /** The keys key-000, key-001 and so on, each with a value that names it. */
+    public static NavigableMap<Bytes, Bytes> numbered(int count) {
+        NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            entries.put(text(String.format(Locale.ROOT, "key-%03d", i)), text("value of " + i));
+        }
+        return entries;
+    }
+
+    public ClusterConfig config() {
+        return cluster.config();
+    }
+
+    /** The first checkpoint after the epoch's beginning. */
+    public SequenceNumber at() {
+        return config().epoch().begin().plus(config().limits().get(Limit.CHECKPOINT_INTERVAL));
+    }
+
+    /** Ends the epoch because a replica has rejoined. */
+    public Prover renew() {
+        return endWith(Renewal.of(config()).encode());
+    }
+
+    /** Ends the epoch with a change that removes the last replica. */
+    public Prover shrink() {
+        ClusterChange change = ClusterChange.of(config()).removeReplica(new ReplicaId(config().n() - 1));
+        return endWith(text(change.next().toYaml()));
+    }
+
+    Prover endWith(Bytes configuration) {
+        handovers.add(handover(configuration, quorum()));
+        cluster = cluster.in(config().followedBy(configuration, at(), root(map.root())));
+        return this;
+    }
+
+    /** A HANDOVER of the present epoch. */
+    Bytes handover(Bytes configuration, int... signers) {
+        StableCertificate end = certificate(map.root(), Optional.of(Digest.sha256(configuration)), signers);
+        return cluster.replicaSealer(0)
+                .seal(new Handover(new ReplicaId(0), end, configuration))
+                .frame();
+    }
+
+    int[] quorum() {
+        return IntStream.range(0, config().protocol().quorum(config().n())).toArray();
+    }
+
+    private Digest root(MapRoot of) {
+        return Manifest.root(at(), TOP, Optional.of(of));
+    }
+
+    StableCertificate certificate(MapRoot of, Optional<Digest> next, int... signers) {
+        List<Signed<Checkpoint>> votes = new ArrayList<>();
+        for (int signer : signers) {
+            List<StreamPosition> streams = next.isEmpty() ? streams() : List.of();
+            Checkpoint vote = new Checkpoint(new ReplicaId(signer), at(), root(of), streams, next);
+            votes.add(cluster.replicaSealer(signer).seal(vote).signed());
+        }
+        return new StableCertificate(votes);
+    }
+
+    /** In MinBFT each stream has a VIEW-CHANGE, whose UI a checker cannot verify. */
+    private List<StreamPosition> streams() {
+        List<StreamPosition> streams = new ArrayList<>();
+        for (int i = 0; config().protocol() == Protocol.MINBFT && i < config().n(); i++) {
+            View view = new View(1);
+            UniqueIdentifier ui = cluster.replicaSealer(i)
+                    .seal(new MinViewChange(new ReplicaId(i), view))
+                    .ui();
+            streams.add(new StreamPosition(ui.place() + 1, Optional.of(new StreamPosition.Left(view, ui))));
+        }
+        return streams;
+    }
+
+    Bytes stable(StableCertificate certificate) {
+        return cluster.replicaSealer(0)
+                .seal(new Stable(new ReplicaId(0), certificate))
+                .frame();
+    }
+
+    /** A proof at {@link #at}. */
+    public Bytes prove(ProofQuery query) {
+        return prove(query, certificate(map.root(), Optional.empty(), quorum()));
+    }
+
+    Bytes prove(ProofQuery query, int... signers) {
+        return prove(query, certificate(map.root(), Optional.empty(), signers));
+    }
+
+    Bytes prove(ProofQuery query, StableCertificate certificate) {
+        return new ProofDraft(query, handovers, stable(certificate), TOP, map.root())
+                .complete(map)
+                .orElseThrow();
+    }
+
+    /** A proof that a quorum has signed a map with this node as its root. */
+    Bytes proveNode(ProofQuery query, Bytes node) {
+        MapRoot root = SealedMap.rootOf(node);
+        Bytes stable = stable(certificate(root, Optional.empty(), quorum()));
+        return new ProofContent(query, handovers, stable, TOP, root, List.of(node)).encode();
+    }
+}
