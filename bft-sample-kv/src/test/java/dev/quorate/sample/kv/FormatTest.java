@@ -6,16 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.crypto.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
+import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tuple;
 import org.junit.jupiter.api.Test;
 
 class FormatTest {
     @Provide
     Arbitrary<KvOperation> operations() {
-        return Samples.operations(Samples.bytes(40), Samples.bytes(40));
+        return Arbitraries.frequencyOf(
+                Tuple.of(4, Samples.operations(Samples.bytes(40), Samples.bytes(40))),
+                Tuple.of(1, Arbitraries.of(new KvOperation.Fill(1L << 40, 7, 200), new KvOperation.Migrate())));
     }
 
     @Provide

@@ -13,6 +13,7 @@ import dev.quorate.core.StateView;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvOperation.CompareAndSet;
 import dev.quorate.sample.kv.KvOperation.Delete;
+import dev.quorate.sample.kv.KvOperation.Fill;
 import dev.quorate.sample.kv.KvOperation.Get;
 import dev.quorate.sample.kv.KvOperation.Noop;
 import dev.quorate.sample.kv.KvOperation.Put;
@@ -40,7 +41,7 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 class KeyValueStoreTest {
-    private final KeyValueStore store = new KeyValueStore();
+    private final KeyValueStore store = KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES);
 
     @Provide
     Arbitrary<List<KvOperation>> histories() {
@@ -48,8 +49,9 @@ class KeyValueStoreTest {
     }
 
     @Property(seed = "1")
-    void theStoreAnswersLikeItsModel(@ForAll("histories") List<KvOperation> history) throws Exception {
-        KeyValueStore tested = new KeyValueStore();
+    void theStoreAnswersLikeItsModel(@ForAll("histories") List<KvOperation> history, @ForAll boolean onMap)
+            throws Exception {
+        KeyValueStore tested = inForm(onMap);
         Model model = new Model();
         for (KvOperation operation : history) {
             assertThat(execute(tested, operation)).isEqualTo(model.execute(operation));
@@ -58,11 +60,11 @@ class KeyValueStoreTest {
 
     @Property(seed = "1")
     void aSnapshotHoldsTheWholeState(@ForAll("histories") List<KvOperation> history) throws Exception {
-        KeyValueStore original = new KeyValueStore();
+        KeyValueStore original = KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES);
         for (KvOperation operation : history) {
             execute(original, operation);
         }
-        KeyValueStore restored = new KeyValueStore();
+        KeyValueStore restored = KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES);
         execute(restored, new Put(Bytes.fromHex("abcdef"), Bytes.EMPTY));
         byte[] snapshot = snapshot(original);
         restore(restored, snapshot);
@@ -74,7 +76,7 @@ class KeyValueStoreTest {
 
     @Property(seed = "1")
     void equalStatesWriteEqualBytesWhateverLedToThem(@ForAll("histories") List<KvOperation> history) throws Exception {
-        KeyValueStore original = new KeyValueStore();
+        KeyValueStore original = KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES);
         for (KvOperation operation : history) {
             execute(original, operation);
         }
@@ -84,7 +86,7 @@ class KeyValueStoreTest {
         Page page = (Page) execute(original, new Scan(Bytes.EMPTY, Optional.empty(), KvLimits.MAX_SCAN_ENTRIES));
         List<Entry> backwards = new ArrayList<>(page.entries());
         Collections.reverse(backwards);
-        KeyValueStore rebuilt = new KeyValueStore();
+        KeyValueStore rebuilt = KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES);
         execute(rebuilt, new Put(scratch, Bytes.EMPTY));
         execute(rebuilt, new Delete(scratch));
         for (Entry entry : backwards) {
@@ -96,7 +98,7 @@ class KeyValueStoreTest {
 
     @Property(seed = "1")
     void anyBytesGetAnAnswer(@ForAll byte[] bytes) throws Exception {
-        KeyValueStore tested = new KeyValueStore();
+        KeyValueStore tested = KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES);
         KvResult result = ResultFormat.decode(Bytes.wrap(tested.execute(operation(bytes))));
         boolean valid;
         try {
@@ -148,7 +150,7 @@ class KeyValueStoreTest {
 
     @Test
     void aFullStoreRefusesToGrowAndStillTakesTheRest() throws Exception {
-        KeyValueStore small = new KeyValueStore(3 * (1 + 10 + KvLimits.ENTRY_OVERHEAD_BYTES));
+        KeyValueStore small = KeyValueStore.onMap(3 * (1 + 10 + KvLimits.ENTRY_OVERHEAD_BYTES));
         Bytes value = Bytes.wrap(new byte[10]);
         for (int i = 0; i < 3; i++) {
             assertThat(execute(small, new Put(key(i), value))).isEqualTo(new Done());
@@ -169,9 +171,9 @@ class KeyValueStoreTest {
     @Test
     void aRestoredStoreKnowsHowFullItIs() throws Exception {
         long room = 2 * (1 + 10 + KvLimits.ENTRY_OVERHEAD_BYTES);
-        KeyValueStore original = new KeyValueStore(room);
+        KeyValueStore original = KeyValueStore.onMap(room);
         execute(original, new Put(key(0), Bytes.wrap(new byte[10])));
-        KeyValueStore restored = new KeyValueStore(room);
+        KeyValueStore restored = KeyValueStore.onMap(room);
         restore(restored, snapshot(original));
 
         assertThat(execute(restored, new Put(key(1), Bytes.wrap(new byte[11]))))
@@ -181,11 +183,48 @@ class KeyValueStoreTest {
 
     @Test
     void aStateOfAStoreOfAnotherSizeIsRefused() throws Exception {
-        byte[] snapshot = snapshot(new KeyValueStore(1 << 20));
+        byte[] snapshot = snapshot(KeyValueStore.onMap(1 << 20));
         assertThatThrownBy(() -> restore(store, snapshot))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("1048576")
                 .hasMessageContaining("give all replicas the same size");
+    }
+
+    @Test
+    void aFillPutsDistinctValuesIfThereIsRoomForAll() throws Exception {
+        KeyValueStore small = KeyValueStore.onMap(3 * (Long.BYTES + 9 + KvLimits.ENTRY_OVERHEAD_BYTES));
+
+        assertThat(execute(small, new Fill(0, 4, 9))).isEqualTo(new Refused(Reason.STORE_FULL));
+        assertThat(execute(small, new Size())).isEqualTo(new Count(0));
+        assertThat(execute(small, new Fill(0, 3, 9))).isEqualTo(new Done());
+        List<Entry> entries = ((Page) execute(small, new Scan(Bytes.EMPTY, Optional.empty(), 9))).entries();
+        assertThat(entries).extracting(Entry::key).containsExactly(Fill.key(0), Fill.key(1), Fill.key(2));
+        // The first outputs of SplitMix64 with the seed 0.
+        assertThat(entries)
+                .extracting(Entry::value)
+                .doesNotHaveDuplicates()
+                .startsWith(Bytes.fromHex("e220a8397b1dcdaf6e"));
+    }
+
+    @Test
+    void theLargestFillsStayWithinTheLimitsOfAnOperation() throws Exception {
+        for (int valueBytes : List.of(0, 256, KvLimits.MAX_VALUE_BYTES)) {
+            int most = Fill.maxCount(valueBytes);
+            assertThat(execute(store, new Fill(0, most, valueBytes))).isEqualTo(new Done());
+            assertThatThrownBy(() -> new Fill(0, most + 1, valueBytes)).isInstanceOf(IllegalArgumentException.class);
+        }
+        assertThatThrownBy(() -> new Fill(Long.MAX_VALUE, 1, 0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theLayoutInTheMapStays() {
+        executeAt(5, new Put(key(7), key(9)));
+        executeAt(6, new Put(key(8), key(9)));
+        executeAt(7, new Delete(key(8)));
+
+        assertThat(store.state().withPrefix(Bytes.EMPTY))
+                .extracting(entry -> entry.key().toHex() + " " + entry.value().toHex())
+                .containsExactly("00 0000000000000007", "0107 000000000000000509");
     }
 
     @Test
@@ -199,9 +238,10 @@ class KeyValueStoreTest {
     void aViewHoldsTheStateOfItsMomentWhateverHappensMeanwhile(
             @ForAll("histories") List<KvOperation> before,
             @ForAll("histories") List<KvOperation> meanwhile,
-            @ForAll("histories") List<KvOperation> after)
+            @ForAll("histories") List<KvOperation> after,
+            @ForAll boolean onMap)
             throws Exception {
-        KeyValueStore tested = new KeyValueStore();
+        KeyValueStore tested = inForm(onMap);
         Model model = new Model();
         for (KvOperation operation : before) {
             assertThat(execute(tested, operation)).isEqualTo(model.execute(operation));
@@ -275,6 +315,10 @@ class KeyValueStoreTest {
         assertThatThrownBy(() -> restore(store, new byte[] {0, 0, 0, 9, 0, 0, 0, 0}))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("format 9");
+    }
+
+    private static KeyValueStore inForm(boolean onMap) {
+        return onMap ? KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES) : new KeyValueStore();
     }
 
     private static Bytes key(int i) {

@@ -13,6 +13,7 @@ import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvOperation;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,16 +48,22 @@ import org.junit.jupiter.params.provider.ValueSource;
  * their RESULTS in the log only.
  */
 class EarlierReleasesTest {
+    /** Entries that take two steps of a migration. */
+    private static final int FILLED = 6;
+
+    private static final int FILLED_BYTES = 150_000;
 
     @TempDir
     private Path directory;
 
     private final List<Replica> running = new ArrayList<>();
+    private final List<KeyValueStore> stores = new ArrayList<>();
 
     @AfterEach
     void stop() {
         running.forEach(Replica::close);
         running.clear();
+        stores.clear();
     }
 
     @ParameterizedTest
@@ -122,6 +130,59 @@ class EarlierReleasesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"4e7a5d6-pbft", "58424897-minbft"})
+    void theStoreMigratesAcrossRestarts(String release) throws Exception {
+        KvFolder folder = unpack(release);
+        start(folder);
+        try (KvClient kv = connect(folder)) {
+            requireAllThatWasWritten(kv);
+            await(kv.fill(0, FILLED, FILLED_BYTES));
+            assertThat(await(kv.migrate())).isPositive();
+        }
+        restart(folder);
+        try (KvClient kv = connect(folder)) {
+            requireAllThatWasWritten(kv);
+            assertThat(stores).noneMatch(KeyValueStore::isMigrated);
+        }
+        for (int time = 0; time < 2; time++) {
+            Cli.Ended migrate = Cli.run("migrate", directory.toString());
+            assertThat(migrate.out())
+                    .as("%s", migrate)
+                    .isEqualToIgnoringNewLines("the store has migrated; entries: " + (20 + FILLED));
+        }
+        restart(folder);
+        try (KvClient kv = connect(folder)) {
+            requireAllThatWasWritten(kv);
+            for (int number = 0; number < FILLED; number++) {
+                assertThat(await(kv.get(KvOperation.Fill.key(number))).map(Bytes::length))
+                        .contains(FILLED_BYTES);
+            }
+            Patience.eventually().until(() -> stores.stream().allMatch(KeyValueStore::isMigrated));
+            assertThat(running).allMatch(Replica::isRunning);
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "4e7a5d6-minbft",
+                "4e7a5d6-minbft-long",
+                "4e7a5d6-minbft-rejoined",
+                "58424897-pbft",
+                "58424897-minbft-synced",
+                "f9dd009b-pbft"
+            })
+    void theOtherStoresMigrateAcrossRestarts(String release) throws Exception {
+        theStoreMigratesAcrossRestarts(release);
+    }
+
+    private void restart(KvFolder folder) throws IOException {
+        stop();
+        start(folder);
+    }
+
     private static void requireAllThatWasWritten(KvClient kv) throws Exception {
         for (int i = 0; i < 20; i++) {
             Optional<Bytes> expected = i == 3 ? Optional.empty() : Optional.of(bytes("value " + i));
@@ -133,10 +194,11 @@ class EarlierReleasesTest {
     private void start(KvFolder folder) throws IOException {
         ClusterConfig config = folder.config();
         for (int id = 0; id < config.n(); id++) {
+            stores.add(folder.store());
             Replica.Builder builder = Replica.builder()
                     .cluster(config)
                     .identity(folder.replicaIdentity(config, id))
-                    .service(new KeyValueStore(folder.storeBytes()))
+                    .service(stores.get(id))
                     .storage(FileStore.in(folder.storeDirectory(id)));
             if (config.protocol() == Protocol.MINBFT) {
                 builder.usig(folder.usigDirectory(id));
