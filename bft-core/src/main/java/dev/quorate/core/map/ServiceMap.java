@@ -6,6 +6,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.util.Objects;
@@ -36,7 +37,11 @@ public final class ServiceMap {
 
     private final FieldFreezer freezer;
     private final FieldRestorer restorer;
-    private Tree tree = Tree.empty(NodeSource.NONE);
+    private volatile MapStore store = MapStore.inMemory();
+    private Tree tree = Tree.empty(store::load);
+
+    /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
+    private long handedOverBytes;
 
     public ServiceMap(FieldFreezer freezer, FieldRestorer restorer) {
         this.freezer = freezer;
@@ -62,24 +67,43 @@ public final class ServiceMap {
         return Transaction.reading(tree);
     }
 
-    public Tree tree() {
+    /** From now on the map lives in this store. To be called before the replica starts. */
+    public void attach(MapStore next) {
+        store = next;
+        tree = tree.on(next::load);
+    }
+
+    /** On any thread. */
+    public MapStore store() {
+        return store;
+    }
+
+    /** The present tree, for a checkpoint. */
+    public Tree freezeTree() {
+        handedOverBytes = tree.changedBytes();
         return tree;
     }
 
-    public void replace(Tree next) {
-        tree = next;
+    /** Between operations: throws if the last one has met a fault, and writes the changes if they take too much heap. */
+    public void afterOperation(SequenceNumber at) throws StoreException {
+        store.check();
+        if (tree.changedBytes() - handedOverBytes > store.memory().unwrittenBytes()) {
+            store.spill(at, freezeTree());
+        }
+    }
+
+    /** Replaces the map by that of a checkpoint, and the fields by all that is left in {@code fields}. */
+    public void install(SequenceNumber at, Optional<MapRoot> root, SnapshotReader fields) throws IOException {
+        tree = store.install(at, root);
+        handedOverBytes = 0;
+        restorer.restore(fields);
+        if (fields.read() >= 0) {
+            throw unreadFields();
+        }
     }
 
     public StateView freezeFields() throws IOException {
         return freezer.freeze();
-    }
-
-    /** Replaces the fields by all that is left in {@code in}. */
-    public void restoreFields(SnapshotReader in) throws IOException {
-        restorer.restore(in);
-        if (in.read() >= 0) {
-            throw unreadFields();
-        }
     }
 
     private static IOException unreadFields() {
@@ -112,7 +136,8 @@ public final class ServiceMap {
     /** Reads what {@link #freezeWhole} wrote. The tree gets another shape, which a service cannot see. */
     public void restoreWhole(SnapshotReader in) throws IOException {
         restorer.restore(in);
-        tree = Tree.empty(NodeSource.NONE);
+        tree = Tree.empty(store::load);
+        handedOverBytes = 0;
         for (int next = in.read(); next >= 0; next = in.read()) {
             if (next != ENTRY) {
                 throw unreadFields();

@@ -41,6 +41,11 @@ public final class Tree {
         return new Tree(source, new Link(root.node()), root.size(), root.bytes(), 0);
     }
 
+    /** The same tree, which finds its nodes in {@code other} once they are stored. */
+    Tree on(NodeSource other) {
+        return new Tree(other, root, size, bytes, changedBytes);
+    }
+
     /** The number of entries. */
     public long size() {
         return size;

@@ -2,16 +2,34 @@ package dev.quorate.core.message;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.Node;
+import dev.quorate.core.map.NodeId;
+import java.util.List;
 
 /**
  * FETCH-STATE: a replica asks for a part of the state at a stable checkpoint (Castro and Liskov 2002, section 5.3).
  *
- * @param part 0 for the manifest, then the chunks from 1 on
+ * @param part 0 for the manifest, then the chunks from 1 on. The asker numbers the parts with nodes as it likes
+ * @param nodes the nodes of the state's map that make up this part; none for the manifest and the chunks
  */
-public record FetchState(ReplicaId replica, SequenceNumber sequenceNumber, int part) implements ReplicaMessage {
+public record FetchState(ReplicaId replica, SequenceNumber sequenceNumber, int part, List<NodeId> nodes)
+        implements ReplicaMessage {
+    /** The most nodes in one part. Together they are no longer than the longest node. */
+    public static final int MAX_NODES = 256;
+
+    /** Asks for the manifest or a chunk. */
+    public FetchState(ReplicaId replica, SequenceNumber sequenceNumber, int part) {
+        this(replica, sequenceNumber, part, List.of());
+    }
+
     public FetchState {
         if (part < 0) {
             throw new IllegalArgumentException("part " + part);
+        }
+        nodes = List.copyOf(nodes);
+        long bytes = nodes.stream().mapToLong(NodeId::length).sum();
+        if (nodes.size() > MAX_NODES || bytes > Node.MAX_BYTES) {
+            throw new IllegalArgumentException("a part of " + nodes.size() + " nodes and " + bytes + " bytes");
         }
     }
 

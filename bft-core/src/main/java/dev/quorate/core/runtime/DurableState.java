@@ -15,6 +15,7 @@ import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.Recovered;
 import dev.quorate.core.storage.ReplicaStore;
+import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -68,6 +69,10 @@ final class DurableState implements Closeable {
 
     Durability durability() {
         return store.durability();
+    }
+
+    StateEngine openEngine() throws StoreException {
+        return store.openEngine();
     }
 
     boolean isFirstStart() {

@@ -4,6 +4,9 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.legacy.DraftFiles;
+import dev.quorate.core.map.MapStore;
+import dev.quorate.core.storage.StateEngine;
+import dev.quorate.core.storage.StoreException;
 import dev.quorate.usig.UsigProvider;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -24,6 +27,11 @@ public interface Platform {
     default ReplicaCore core(
             ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
         return ReplicaCore.create(config, identity, service, usig);
+    }
+
+    /** The store of a service's map, on the engine that the replica's store has opened. */
+    default MapStore mapStore(StateEngine engine) throws StoreException {
+        return MapStore.open(engine, MapStore.Memory.ofHeap());
     }
 
     /** What an earlier release may have left beside a USIG. */

@@ -3,9 +3,11 @@ package dev.quorate.core.runtime;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
+import dev.quorate.core.MapService;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.legacy.EarlierUsigs;
+import dev.quorate.core.map.MapStore;
 import dev.quorate.core.message.Results;
 import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.smr.Effect;
@@ -16,6 +18,7 @@ import dev.quorate.core.storage.Condition;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.Finding;
 import dev.quorate.core.storage.MemoryStore;
+import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.wire.MessageValidator;
@@ -24,6 +27,7 @@ import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +65,9 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     private Optional<KnownUsigs> usigs = Optional.empty();
 
     private Current current;
+
+    /** Closes the engine of the service's map; null if there is none. */
+    private Closeable engine;
 
     /** Null once it was taken, because it may hold whole states. */
     private Event.Recovered firstEvent;
@@ -106,7 +113,10 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         Optional<KnownCounter> known = config().usig().isPresent() ? openUsig() : Optional.empty();
         enter();
 
-        // 2. Write: the epoch, and what the USIG has certified and the log lacks.
+        // 2. Write: the engine's files, the epoch, and what the USIG has certified and the log lacks.
+        if (setup.service() instanceof MapService service) {
+            openMap(service);
+        }
         store.begin(config());
         List<Bytes> added = new ArrayList<>();
         if (usig.get().isPresent()) {
@@ -127,6 +137,14 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         }
         keepFile();
         reportRecovery();
+    }
+
+    private void openMap(MapService service) throws StoreException {
+        StateEngine opened = store.openEngine();
+        engine = opened;
+        MapStore maps = platform.mapStore(opened);
+        engine = maps;
+        service.serviceMap().attach(maps);
     }
 
     /** Opens the USIG where the store left off, or finds that the replica has to rejoin. Returns the last counter in the store. */
@@ -329,15 +347,16 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
 
     // --- close
 
-    /** Releases the USIG and the store. No thread may use them any more. Idempotent. */
+    /** Releases the USIG, the engine and the store. No thread may use them any more. Idempotent. */
     @Override
     public void close() {
         // An interrupt would close the files while they are being written.
         boolean interrupted = Thread.interrupted();
-        try {
+        Closeable map = engine;
+        try (store;
+                map) {
             usig.close();
-            store.close();
-        } catch (StoreException e) {
+        } catch (IOException e) {
             log.warn("The store could not be closed cleanly: {}", e.getMessage());
         } finally {
             if (interrupted) {

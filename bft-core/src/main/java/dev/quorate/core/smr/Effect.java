@@ -5,6 +5,10 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.map.MapRoot;
+import dev.quorate.core.map.NodeId;
+import dev.quorate.core.map.NodeImport;
+import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReplicaMessage;
@@ -15,12 +19,25 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** What a replica wants to happen. */
 public sealed interface Effect {
     /** Work for the service. A driver passes these effects to it one by one, in order. */
     sealed interface ForService extends Effect {}
+
+    /**
+     * Work for the store of the service's map. It does not wait for the service, nor the service for it. A driver carries out these
+     * effects one by one, in order.
+     */
+    sealed interface ForMap extends ForService {}
+
+    /** Work that only reads the map's store, for somebody else. It has an order of its own, and must not delay other work. */
+    sealed interface ReadsMap extends ForMap {}
 
     /** Send to one other replica. May get lost, like anything sent. */
     record Send(ReplicaId to, Verified<? extends Message> message) implements Effect {}
@@ -96,6 +113,35 @@ public sealed interface Effect {
      * and snapshots of the old state are reported before {@link Event.StateInstalled}.
      */
     record InstallState(SequenceNumber sequenceNumber, StateImage image) implements ForService {}
+
+    /** Read the nodes that a peer asks for, and report them with {@link Event.NodesRead}. */
+    record ReadNodes(FetchState request) implements ReadsMap {}
+
+    /**
+     * Store the fetched nodes of a checkpoint's map, and report the next missing ones with {@link Event.NodesImported}.
+     *
+     * @param fetch names the fetch, which begins with a step that {@code isFirst}
+     * @param arrived checked against their ids
+     * @param room how much may be asked for, in the units of {@link NodeImport#cost}
+     */
+    record ImportNodes(
+            long fetch,
+            SequenceNumber sequenceNumber,
+            MapRoot root,
+            boolean isFirst,
+            Map<NodeId, Bytes> arrived,
+            long room)
+            implements ForMap {
+        public ImportNodes {
+            arrived = Collections.unmodifiableMap(new LinkedHashMap<>(arrived));
+        }
+    }
+
+    /** The maps of the states below {@code from} are not needed any more, except the one that a peer has leased. */
+    record ReleaseMaps(SequenceNumber from, Optional<SequenceNumber> leased) implements ForMap {}
+
+    /** Check a portion of the map against its digests, and report {@link Event.Scrubbed} or {@link Event.StateDamaged}. */
+    record Scrub() implements ForMap {}
 
     /** Start or restart a timer. */
     record StartTimer(TimerId timer, Duration delay) implements Effect {}

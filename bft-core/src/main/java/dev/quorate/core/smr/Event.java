@@ -3,6 +3,8 @@ package dev.quorate.core.smr;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.map.NodeImport;
+import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -143,4 +145,19 @@ public sealed interface Event {
 
     /** The service has the state that {@link Effect.InstallState} gave it, and so has the store. */
     record StateInstalled(SequenceNumber sequenceNumber) implements Event {}
+
+    /** The other answer to {@link Effect.InstallState}: the state's map is damaged or missing. See {@link StateDamaged}. */
+    record StateNotInstalled(String reason) implements Event {}
+
+    /** The map is damaged. Until a state is installed, this event is the only answer to executions and snapshots. */
+    record StateDamaged(String reason) implements Event {}
+
+    /** The step that {@link Effect.Scrub} asked for has found no damage. */
+    record Scrubbed() implements Event {}
+
+    /** The nodes that {@link Effect.ReadNodes} asked for, one after the other; empty if one is not there. */
+    record NodesRead(FetchState request, Bytes content) implements Event {}
+
+    /** The step that {@link Effect.ImportNodes} asked for is done. */
+    record NodesImported(long fetch, NodeImport.Progress progress) implements Event {}
 }

@@ -18,7 +18,7 @@ package dev.quorate.core.smr;
 public enum Mode {
     /** The replica has forgotten what it sent, and might contradict itself. It only listens, until it has rejoined. */
     LEARNING,
-    /** Its state is not the one that a quorum vouches for. This lasts until the service has the right state. */
+    /** Its state is damaged, or not the one that a quorum vouches for. This lasts until the service has the right state. */
     DIVERGED,
     /**
      * The replica itself causes the delay: its service is getting a state, or has been busy with the same batch for a

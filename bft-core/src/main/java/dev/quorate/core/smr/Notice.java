@@ -75,6 +75,9 @@ public sealed interface Notice {
     /** This replica's state differs from the one that a quorum vouches for. */
     record Diverged(SequenceNumber sequenceNumber, Digest own, Digest stable) implements Notice {}
 
+    /** This replica's map is damaged or missing. It stops voting, and fetches a state. */
+    record StateDamaged(String reason) implements Notice {}
+
     /** A replica that has lost its memory rejoins: its REJOIN was executed. */
     record RejoinExecuted(ReplicaId replica, SequenceNumber sequenceNumber) implements Notice {}
 

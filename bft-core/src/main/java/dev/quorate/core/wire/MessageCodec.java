@@ -11,6 +11,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -296,7 +297,10 @@ final class MessageCodec {
 
     private static FetchState fetchState(int sender, Wire.FetchState wire) {
         return new FetchState(
-                new ReplicaId(sender), new SequenceNumber(number(wire.getSequenceNumber())), wire.getPart());
+                new ReplicaId(sender),
+                new SequenceNumber(number(wire.getSequenceNumber())),
+                wire.getPart(),
+                nodes(wire.getNodes()));
     }
 
     private static StatePart statePart(int sender, Wire.StatePart wire) {
@@ -304,7 +308,15 @@ final class MessageCodec {
                 new ReplicaId(sender),
                 new SequenceNumber(number(wire.getSequenceNumber())),
                 wire.getPart(),
-                own(wire.getContent()));
+                own(wire.getContent()),
+                nodes(wire.getNodes()));
+    }
+
+    private static List<NodeId> nodes(ByteString wire) {
+        if (wire.size() > FetchState.MAX_NODES * NodeId.BYTES) {
+            throw new IllegalArgumentException("node ids of " + wire.size() + " bytes");
+        }
+        return NodeId.split(own(wire));
     }
 
     /** The batch is still to be decoded. */

@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
@@ -227,6 +228,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
         return Wire.FetchState.newBuilder()
                 .setSequenceNumber(fetchState.sequenceNumber().value())
                 .setPart(fetchState.part())
+                .setNodes(MessageCodec.share(NodeId.join(fetchState.nodes())))
                 .build();
     }
 
@@ -236,6 +238,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .setSequenceNumber(statePart.sequenceNumber().value())
                 .setPart(statePart.part())
                 .setContent(MessageCodec.share(statePart.content()))
+                .setNodes(MessageCodec.share(NodeId.join(statePart.nodes())))
                 .build();
     }
 

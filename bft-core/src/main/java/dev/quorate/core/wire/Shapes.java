@@ -64,8 +64,8 @@ final class Shapes {
     private static final WireShape NEW_VIEW = new WireShape(UINT64, REPEATED_BYTES, UINT64, REPEATED_BYTES);
     private static final WireShape FETCH_COMMITTED = new WireShape(UINT64);
     private static final WireShape COMMITTED = new WireShape(UINT64, REPEATED_BYTES);
-    private static final WireShape FETCH_STATE = new WireShape(UINT64, UINT32);
-    private static final WireShape STATE_PART = new WireShape(UINT64, UINT32, BYTES);
+    private static final WireShape FETCH_STATE = new WireShape(UINT64, UINT32, BYTES);
+    private static final WireShape STATE_PART = new WireShape(UINT64, UINT32, BYTES, BYTES);
     private static final WireShape BATCH_REFERENCE = new WireShape(UINT64, BYTES);
 
     private Shapes() {}

@@ -2,6 +2,7 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -132,6 +133,11 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
             replica.show(new Observation.StateKept(world.now(), replica.id(), at));
             then.run();
         });
+    }
+
+    @Override
+    public void useDisk(EffectQueue.StoreAction action, Runnable then) {
+        disk.await(action, then);
     }
 
     @Override

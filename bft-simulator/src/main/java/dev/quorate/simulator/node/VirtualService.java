@@ -1,6 +1,8 @@
 package dev.quorate.simulator.node;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.MapDamagedException;
+import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ServiceRunner;
@@ -9,9 +11,10 @@ import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Scheduler;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * A replica's service thread: does one thing after the other, each of which takes its time. A snapshot is taken in this
@@ -25,6 +28,9 @@ final class VirtualService {
     interface Owner {
         /** Stores a state, and then goes on. */
         void keep(SequenceNumber at, StateImage image, Runnable then);
+
+        /** Uses the store of the service's map, and then goes on. */
+        void useDisk(EffectQueue.StoreAction action, Runnable then);
 
         /** The service cannot go on: it cannot write its state, or an Error came out of it. */
         void serviceFailed(Throwable cause);
@@ -68,6 +74,12 @@ final class VirtualService {
 
     /** Has the service do something, after everything before. */
     void give(Effect.ForService effect, Consumer<Event> done) {
+        if (effect instanceof Effect.ForMap work) {
+            List<Event> answer = new ArrayList<>();
+            owner.useDisk(
+                    () -> runner.maps().run(work).ifPresent(answer::add), () -> later(0, () -> answer.forEach(done)));
+            return;
+        }
         waiting.add(new Work(effect, done));
         if (!busy) {
             next();
@@ -100,27 +112,21 @@ final class VirtualService {
         }
         Effect.ForService effect = work.effect();
         Consumer<Event> done = work.done();
-        if (effect instanceof Effect.Execute execute) {
-            step(() -> runner.execute(execute, done::accept), done);
-        } else if (effect instanceof Effect.Read read) {
-            step(() -> runner.read(read), done);
-        } else if (effect instanceof Effect.Predict predict) {
-            step(() -> runner.predict(predict), done);
-        } else if (effect instanceof Effect.Judge judge) {
-            step(() -> runner.judge(judge), done);
-        } else if (effect instanceof Effect.TakeSnapshot takeSnapshot) {
+        if (effect instanceof Effect.TakeSnapshot takeSnapshot) {
             takeSnapshot(takeSnapshot, done);
         } else if (effect instanceof Effect.InstallState install) {
             awaitSnapshots(install, done);
+        } else {
+            call(effect, done);
         }
     }
 
-    private void step(Supplier<Event> work, Consumer<Event> done) {
+    private void call(Effect.ForService effect, Consumer<Event> done) {
         later(random.between(0, timing.maxExecutionNanos()), () -> {
             Event event;
             try {
-                event = work.get();
-            } catch (Error e) {
+                event = runner.call(effect, done);
+            } catch (IOException | Error e) {
                 owner.serviceFailed(e); // As in production: whether others get it, too, is unknown.
                 return;
             }
@@ -142,6 +148,9 @@ final class VirtualService {
                     next();
                     done.accept(installed);
                 });
+            } catch (MapDamagedException e) {
+                next();
+                done.accept(new Event.StateNotInstalled(e.getMessage()));
             } catch (IOException e) {
                 owner.serviceFailed(e);
             }
@@ -166,12 +175,17 @@ final class VirtualService {
 
     private void write(ServiceRunner.PendingSnapshot snapshot, Consumer<Event> done) {
         try {
+            snapshot.storeMap();
             Event.SnapshotTaken taken = snapshot.write();
             snapshot.close();
             owner.keep(taken.sequenceNumber(), taken.image(), () -> {
                 snapshotsUnderWay--;
                 done.accept(taken);
             });
+        } catch (MapDamagedException e) {
+            snapshot.close();
+            snapshotsUnderWay--;
+            done.accept(new Event.StateDamaged(e.getMessage()));
         } catch (IOException e) {
             owner.serviceFailed(e);
         }

@@ -1,6 +1,7 @@
 package dev.quorate.transport.driver;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ServiceRunner;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -23,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * snapshot holds is written by another thread, while the service goes on; but only one at a time, so that the service
  * has no more than one view open: a service that cannot write its state within a checkpoint interval slows its replica
  * down.
+ *
+ * <p>The snapshot thread also does the other work that changes the store of the service's map. A third thread reads that store
+ * for others. Both start when they are first needed.
  */
 final class ServiceThread {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceThread.class);
@@ -52,6 +57,7 @@ final class ServiceThread {
     private final Thread thread;
     private final ExecutorService snapshots;
     private volatile Thread snapshotThread;
+    private final ExecutorService mapReads;
     /** The open snapshot and the task that writes it; null if there is none. For the service's thread only. */
     private ServiceRunner.PendingSnapshot openSnapshot;
 
@@ -74,6 +80,11 @@ final class ServiceThread {
             snapshotThread.setDaemon(true);
             return snapshotThread;
         });
+        this.mapReads = Executors.newSingleThreadExecutor(reader -> {
+            Thread readerThread = new Thread(reader, name + "-map-reader");
+            readerThread.setDaemon(true);
+            return readerThread;
+        });
     }
 
     void start() {
@@ -86,7 +97,25 @@ final class ServiceThread {
      * @param done gets what the service did
      */
     void carryOut(Effect.ForService effect, Consumer<Event> done) {
-        add(() -> run(effect, done));
+        if (effect instanceof Effect.ForMap work) {
+            try {
+                (work instanceof Effect.ReadsMap ? mapReads : snapshots).execute(() -> runOnMap(work, done));
+            } catch (RejectedExecutionException e) {
+                fail(e); // Ignored if the replica is stopping.
+            }
+        } else {
+            add(() -> run(effect, done));
+        }
+    }
+
+    private void runOnMap(Effect.ForMap work, Consumer<Event> done) {
+        try {
+            if (!stopped) {
+                storeUse.run(() -> service.maps().run(work).ifPresent(done));
+            }
+        } catch (Throwable e) {
+            fail(e);
+        }
     }
 
     /** An epoch has ended, and its work that has not begun is not needed. The next one begins by installing a state. */
@@ -105,20 +134,12 @@ final class ServiceThread {
     }
 
     private void run(Effect.ForService effect, Consumer<Event> done) throws Exception {
-        if (effect instanceof Effect.Execute execute) {
-            done.accept(service.execute(execute, done::accept));
-        } else if (effect instanceof Effect.Read read) {
-            done.accept(service.read(read));
-        } else if (effect instanceof Effect.Predict predict) {
-            done.accept(service.predict(predict));
-        } else if (effect instanceof Effect.Judge judge) {
-            done.accept(service.judge(judge));
-        } else if (effect instanceof Effect.TakeSnapshot snapshot) {
+        if (effect instanceof Effect.TakeSnapshot snapshot) {
             takeSnapshot(snapshot, done);
         } else if (effect instanceof Effect.InstallState install) {
             done.accept(install(install));
         } else {
-            throw new IllegalArgumentException("not for the service: " + effect);
+            done.accept(service.call(effect, done));
         }
     }
 
@@ -132,10 +153,13 @@ final class ServiceThread {
     private void write(ServiceRunner.PendingSnapshot pending, Consumer<Event> done) {
         try {
             if (!stopped) {
+                storeUse.run(pending::storeMap);
                 Event.SnapshotTaken taken = pending.write();
                 storeUse.run(() -> states.keep(taken.sequenceNumber(), taken.image()));
                 done.accept(taken);
             }
+        } catch (MapDamagedException e) {
+            done.accept(new Event.StateDamaged(e.getMessage()));
         } catch (Throwable e) {
             fail(e);
         } finally {
@@ -161,9 +185,13 @@ final class ServiceThread {
     /** A snapshot of the old state finishes first. */
     private Event install(Effect.InstallState effect) throws Exception {
         awaitSnapshot();
-        Event.StateInstalled installed = service.install(effect);
-        storeUse.run(() -> states.keep(effect.sequenceNumber(), effect.image()));
-        return installed;
+        try {
+            Event.StateInstalled installed = service.install(effect);
+            storeUse.run(() -> states.keep(effect.sequenceNumber(), effect.image()));
+            return installed;
+        } catch (MapDamagedException e) {
+            return new Event.StateNotInstalled(e.getMessage());
+        }
     }
 
     /** Reports a failure, unless the replica is stopping and so cut the work short. */
@@ -221,6 +249,7 @@ final class ServiceThread {
     private void endSnapshots() {
         stopped = true; // A snapshot task that still starts does nothing.
         snapshots.shutdown();
+        mapReads.shutdown();
         Thread writer = snapshotThread;
         if (writer != null) {
             storeUse.interrupt(writer);

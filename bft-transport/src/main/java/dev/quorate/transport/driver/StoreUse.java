@@ -1,20 +1,21 @@
 package dev.quorate.transport.driver;
 
-import dev.quorate.core.storage.StoreException;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shields a thread from interrupts while it uses the store, because they would close the store's files. One thread at a
- * time uses it. Thread-safe.
+ * Shields a thread from interrupts while it uses the store, because they would close the store's files. Thread-safe.
  */
 final class StoreUse {
     /** Something that is done with the store. */
     @FunctionalInterface
     interface Action {
-        void run() throws StoreException;
+        void run() throws IOException;
     }
 
-    private Thread user;
+    private final Set<Thread> users = new HashSet<>();
     private boolean ended;
 
     /**
@@ -22,7 +23,7 @@ final class StoreUse {
      *
      * @throws InterruptedException if this thread has been interrupted, or nobody may use the store any more
      */
-    void run(Action action) throws StoreException, InterruptedException {
+    void run(Action action) throws IOException, InterruptedException {
         begin();
         try {
             action.run();
@@ -35,17 +36,17 @@ final class StoreUse {
         if (ended || Thread.interrupted()) {
             throw new InterruptedException();
         }
-        user = Thread.currentThread();
+        users.add(Thread.currentThread());
     }
 
     private synchronized void leave() {
-        user = null;
+        users.remove(Thread.currentThread());
         notifyAll();
     }
 
     /** Interrupts a thread, unless it uses the store: then it will find out by itself that it has to end. */
     synchronized void interrupt(Thread thread) {
-        if (!thread.equals(user)) {
+        if (!users.contains(thread)) {
             thread.interrupt();
         }
     }
@@ -54,7 +55,7 @@ final class StoreUse {
     synchronized boolean end(long timeoutMillis) throws InterruptedException {
         ended = true;
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        while (user != null) {
+        while (!users.isEmpty()) {
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (left <= 0) {
                 return false;

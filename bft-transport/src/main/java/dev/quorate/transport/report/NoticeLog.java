@@ -135,6 +135,12 @@ final class NoticeLog implements Consumer<Notice> {
                             + ", but a quorum, or this replica before a restart, had " + diverged.stable()
                             + ". Either the service is not deterministic, or this machine is faulty. The replica fetches"
                             + " the right state, and then votes again");
+        } else if (notice instanceof Notice.StateDamaged damaged) {
+            log(
+                    Level.ERROR,
+                    notice,
+                    "found its state damaged: " + damaged.reason() + ". It repairs the state from its peers, and then"
+                            + " votes again. Check this machine's disk");
         } else if (notice instanceof Notice.RejoinExecuted rejoin) {
             log(
                     Level.INFO,

@@ -140,7 +140,15 @@ public class Checkpoints {
         return at.compareTo(lowest(window.low())) >= 0;
     }
 
-    /** Whether this replica's state differs from one that a quorum vouches for. */
+    /** This replica's map is damaged. It is repaired like a state that has diverged. */
+    void onDamaged(String reason) {
+        if (!diverged) {
+            diverged = true;
+            effects.report(new Notice.StateDamaged(reason));
+        }
+    }
+
+    /** Whether this replica's state is damaged, or differs from one that a quorum vouches for. */
     public boolean hasDiverged() {
         return diverged;
     }
@@ -263,6 +271,7 @@ public class Checkpoints {
 
     /** The service has the state that was taken over. Returns whether this replica had diverged until then. */
     boolean adopted() {
+        requested.clear(); // A damaged map has left snapshots unanswered.
         boolean mended = diverged;
         diverged = false;
         return mended;

@@ -44,6 +44,7 @@ public final class HeldStates {
     private SequenceNumber leased;
 
     private int leaseTicks;
+    private boolean hasHeldMap;
     /** How long other peers have waited during this lease. */
     private int waitedTicks;
     /** The queue of peers that want another state, each with the ticks until its entry expires. */
@@ -76,12 +77,23 @@ public final class HeldStates {
 
     private void stored(SequenceNumber at, StateImage image) {
         newest = image;
+        hasHeldMap |= image.map().isPresent();
         stored = at.isAfter(stored) ? at : stored;
     }
 
     /** The last state of this replica that a restart finds; 0 if there is none. */
     public SequenceNumber stored() {
         return stored;
+    }
+
+    /** Whether one of its states has had a map. */
+    boolean hasHeldMap() {
+        return hasHeldMap;
+    }
+
+    /** The state that a peer is fetching. */
+    Optional<SequenceNumber> leased() {
+        return Optional.ofNullable(leased);
     }
 
     /** Those above the stable checkpoint; a copy. */

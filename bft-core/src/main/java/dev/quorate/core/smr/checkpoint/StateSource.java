@@ -6,18 +6,20 @@ import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * Gives the states that this replica holds to peers that fetch one: see {@link StateTransfer}.
  *
  * <p>Budget: in a status interval, each peer gets four times as many of the largest parts as it asks for at a time, or
- * as many bytes of smaller ones.
+ * as many bytes of smaller ones. The engine reads at most {@value #READS_FOR_EACH_PEER} parts for a peer at a time.
  */
 public final class StateSource {
     /** What one peer gets in an interval: a correct one asks for the next part when it has got one. */
@@ -25,12 +27,20 @@ public final class StateSource {
     /** What an answer costs even if the part is smaller. */
     private static final int LEAST_BYTES = 16 << 10;
 
+    /** What finding a node in the engine costs, beside its length. */
+    private static final int NODE_BYTES = 2 << 10;
+
+    private static final int READS_FOR_EACH_PEER = 2 * StateTransfer.PARTS_FOR_EACH_PEER;
+
     private final ReplicaId self;
     private final Sealer sealer;
     private final HeldStates states;
     private final Effects effects;
     /** What each peer was given in this interval, in bytes. */
     private final Map<ReplicaId, Long> given = new TreeMap<>();
+
+    /** How many parts the engine is reading for each peer. */
+    private final Map<ReplicaId, Integer> reading = new TreeMap<>();
 
     public StateSource(ReplicaId self, Sealer sealer, HeldStates states, Effects effects) {
         this.self = self;
@@ -48,16 +58,40 @@ public final class StateSource {
     public void onFetch(Verified<FetchState> received) {
         FetchState fetch = received.message();
         ReplicaId peer = fetch.replica();
-        long before = given.getOrDefault(peer, 0L);
-        if (before >= BYTES_IN_AN_INTERVAL) {
+        if (given.getOrDefault(peer, 0L) >= BYTES_IN_AN_INTERVAL
+                || reading.getOrDefault(peer, 0) >= READS_FOR_EACH_PEER) {
             effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
             return;
         }
-        Bytes content = states.lease(fetch.sequenceNumber(), peer)
-                .map(image -> image.part(fetch.part()))
-                .orElse(Bytes.EMPTY);
-        given.put(peer, before + Math.max(content.length(), LEAST_BYTES));
-        effects.add(
-                new Effect.Send(peer, sealer.seal(new StatePart(self, fetch.sequenceNumber(), fetch.part(), content))));
+        Optional<StateImage> state = states.lease(fetch.sequenceNumber(), peer);
+        if (fetch.nodes().isEmpty()) {
+            Bytes content = state.map(image -> image.part(fetch.part())).orElse(Bytes.EMPTY);
+            charge(peer, content.length());
+            answer(fetch, content);
+        } else {
+            // Even if the state is gone: newer ones share most of its nodes.
+            charge(
+                    peer,
+                    fetch.nodes().stream()
+                            .mapToLong(id -> id.length() + NODE_BYTES)
+                            .sum());
+            reading.merge(peer, 1, Integer::sum);
+            effects.add(new Effect.ReadNodes(fetch));
+        }
+    }
+
+    /** The engine has read nodes for a peer. */
+    public void onRead(Event.NodesRead read) {
+        reading.merge(read.request().replica(), -1, Integer::sum);
+        answer(read.request(), read.content());
+    }
+
+    private void charge(ReplicaId peer, long bytes) {
+        given.merge(peer, Math.max(bytes, LEAST_BYTES), Long::sum);
+    }
+
+    private void answer(FetchState fetch, Bytes content) {
+        StatePart part = new StatePart(self, fetch.sequenceNumber(), fetch.part(), content, fetch.nodes());
+        effects.add(new Effect.Send(fetch.replica(), sealer.seal(part)));
     }
 }

@@ -3,12 +3,15 @@ package dev.quorate.core.smr.checkpoint;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.MapRoot;
+import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.state.Manifest;
@@ -48,6 +51,8 @@ import java.util.TreeSet;
  * {@code f} peers still serve the target after {@value HeldStates#LONGEST_WAIT_TICKS} ticks, all are asked again, for the
  * newest one: those few may be faulty, and trickle parts for ever. If no peer answers, the timeout grows.
  *
+ * <p>If the state has a map, its root comes with the manifest, and {@link MapFetch} adds parts with the nodes that are missing.
+ *
  * <p>When the epoch ends, the chunks are {@linkplain Carryover carried over}, and the next epoch's transfer fetches only the rest.
  *
  * <p>Bound: {@value #PARTS_FOR_EACH_PEER} parts are requested from each peer at a time. A part is requested from at
@@ -84,6 +89,14 @@ public final class StateTransfer {
     private List<Digest> digests = List.of();
     /** The part number of the first of these digests. */
     private int firstPart;
+    /** The root of the target's map, once the manifest or its top is there. */
+    private Optional<MapRoot> mapRoot = Optional.empty();
+
+    /** Present once the whole manifest of a state with a map is there. */
+    private Optional<MapFetch> map = Optional.empty();
+
+    private long mapFetches;
+
     /** The peers that have been asked for the missing manifest. */
     private final Set<ReplicaId> askedForManifest = new TreeSet<>();
     /** The part numbers of the chunks not yet requested; only the first of identical chunks. */
@@ -130,6 +143,11 @@ public final class StateTransfer {
         return target != null || installing != null;
     }
 
+    /** The checkpoint whose state is being fetched, until it is installed. */
+    Optional<SequenceNumber> target() {
+        return Optional.ofNullable(target).map(StableCertificate::sequenceNumber);
+    }
+
     /** The chunks of the unfinished transfer, for the next epoch. */
     public SortedMap<Digest, Bytes> fetched() {
         return Collections.unmodifiableSortedMap(chunks);
@@ -160,13 +178,18 @@ public final class StateTransfer {
         }
         target = stable;
         targetSince = tick;
+        forgetParts();
+        useless.clear();
+        ask();
+    }
+
+    private void forgetParts() {
         manifest = null;
         digests = List.of();
-        asked.clear();
-        useless.clear();
+        map = Optional.empty();
         missing.clear();
         askedForManifest.clear();
-        ask();
+        asked.clear();
     }
 
     /** Requests the missing parts from peers that may have them. */
@@ -223,7 +246,12 @@ public final class StateTransfer {
         if (first) {
             silentSince.put(peer, tick);
         }
-        effects.add(new Effect.Send(peer, sealer.seal(new FetchState(self, target.sequenceNumber(), part))));
+        FetchState fetch = new FetchState(self, target.sequenceNumber(), part, nodesOf(part));
+        effects.add(new Effect.Send(peer, sealer.seal(fetch)));
+    }
+
+    private List<NodeId> nodesOf(int part) {
+        return map.map(fetch -> fetch.nodesOf(part)).orElse(List.of());
     }
 
     /** Releases the parts requested from {@code peer}, so that other peers are asked for them. */
@@ -243,6 +271,7 @@ public final class StateTransfer {
                 && installing == null
                 && part.sequenceNumber().equals(target.sequenceNumber())
                 && !liars.contains(peer)
+                && part.nodes().equals(nodesOf(part.part()))
                 && (late ? askedForManifest.contains(peer) : isWanted(part.part()));
         if (!expected) {
             effects.reject(RejectionReason.UNEXPECTED, received);
@@ -266,13 +295,26 @@ public final class StateTransfer {
             useless.remove(peer);
             takeBack(peer);
         }
+        proceed();
+    }
+
+    /** The engine has stored nodes of the map, and names more that it lacks. */
+    public void onImported(Event.NodesImported imported) {
+        if (map.isPresent() && map.get().number() == imported.fetch()) {
+            missing.addAll(map.get().onStep(imported.progress()));
+            proceed();
+        }
+    }
+
+    /** Installs the state if it is complete, and else asks for more. */
+    private void proceed() {
         if (endIfNotNeeded()) {
             return;
         }
         if (isComplete() && hasPages()) {
             putTogether();
         }
-        if (isComplete()) {
+        if (map.map(MapFetch::isWhole).orElse(true) && isComplete()) {
             install();
             return;
         }
@@ -288,7 +330,9 @@ public final class StateTransfer {
     }
 
     private boolean accept(StatePart part) {
-        if (part.part() != MANIFEST) {
+        if (!part.nodes().isEmpty()) {
+            return map.orElseThrow().accept(part.part(), part.content());
+        } else if (part.part() != MANIFEST) {
             Digest digest = Digest.sha256(part.content());
             if (!digest.equals(digests.get(part.part() - firstPart))) {
                 return false;
@@ -296,12 +340,13 @@ public final class StateTransfer {
             chunks.put(digest, part.content());
             return true;
         }
-        Bytes top = part.content();
+        Bytes top = Manifest.withoutMap(part.content());
         Optional<List<Digest>> pages = Manifest.pageDigests(top);
         Optional<List<Digest>> named = pages.or(() -> Manifest.chunkDigests(top));
-        if (!Manifest.root(target.sequenceNumber(), top).equals(target.root()) || named.isEmpty()) {
+        if (!Manifest.root(target.sequenceNumber(), part.content()).equals(target.root()) || named.isEmpty()) {
             return false;
         }
+        mapRoot = Manifest.mapOf(part.content());
         want(top, named.get(), MANIFEST + 1);
         return true;
     }
@@ -314,6 +359,8 @@ public final class StateTransfer {
         Set<Digest> wanted = new TreeSet<>(digests);
         if (!hasPages()) {
             chunks.keySet().retainAll(wanted);
+            map = mapRoot.map(
+                    root -> new MapFetch(++mapFetches, target.sequenceNumber(), root, first + named.size(), effects));
         }
         checkpoints.states().keepOwnChunks(wanted, chunks);
         wanted.removeAll(chunks.keySet());
@@ -345,8 +392,9 @@ public final class StateTransfer {
     }
 
     private void install() {
-        StateImage image =
-                StateImage.of(manifest, digests.stream().map(chunks::get).toList());
+        StateImage image = StateImage.of(
+                        manifest, digests.stream().map(chunks::get).toList())
+                .with(mapRoot);
         chunks.clear();
         checkpoints.adopt(target, image);
         install(target.sequenceNumber(), image);
@@ -372,11 +420,7 @@ public final class StateTransfer {
     private void end() {
         installing = null;
         target = null;
-        manifest = null;
-        digests = List.of();
-        missing.clear();
-        askedForManifest.clear();
-        asked.clear();
+        forgetParts();
     }
 
     /** The service has the state: the replica goes on from there. Returns whether a divergence was repaired. */
@@ -388,6 +432,18 @@ public final class StateTransfer {
         }
         end();
         return fetched && checkpoints.adopted();
+    }
+
+    /** The map is damaged. Nothing more executes until the stable state is fetched, of which the engine keeps what is sound. */
+    public void onDamaged(String reason) {
+        checkpoints.onDamaged(reason);
+        execution.abandon();
+    }
+
+    /** The state that the service was given has a damaged map. */
+    public void onNotInstalled(String reason) {
+        end();
+        onDamaged(reason);
     }
 
     /** A status interval has passed: unanswered requests go to other peers. */

@@ -85,6 +85,9 @@ public final class Execution {
     /** Whether the service is getting another state: until then it is given nothing. */
     private boolean installing;
 
+    /** Whether the service may have dropped batches, because its map is damaged. */
+    private boolean abandoned;
+
     public Execution(
             Readings readings,
             Window window,
@@ -287,6 +290,12 @@ public final class Execution {
         installing = true;
     }
 
+    /** The service needs another state, and may never finish what it was given. */
+    public void abandon() {
+        installing = true;
+        abandoned = true;
+    }
+
     /** After a restart, before the service has its state again: reads the bookkeeping that the protocol needs. */
     public void recall(SequenceNumber at, StateImage state) {
         restore(at, Bookkeeping.headOf(state));
@@ -294,10 +303,13 @@ public final class Execution {
 
     /** The service has the state at {@code at}: goes on from there. */
     public void install(SequenceNumber at, StateImage image) {
-        if (!inService.isEmpty()) {
+        if (!inService.isEmpty() && !abandoned) {
             effects.add(new Effect.Halt("a state was installed while the service still works on " + inService.peek()));
             return;
         }
+        inService.clear();
+        completed = 0;
+        abandoned = false;
         installing = false;
         scheduled = at;
         executed = at;

@@ -2,6 +2,7 @@ package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
@@ -10,16 +11,24 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateView;
+import dev.quorate.core.map.MapDamagedException;
+import dev.quorate.core.map.MapRoot;
+import dev.quorate.core.map.MapStore;
+import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.map.Tree;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -37,6 +46,11 @@ public final class ServiceRunner {
     public static final int PORTION_BYTES = 4 << 20;
 
     private final ReplicatedService service;
+
+    /** Empty unless the service is a {@link MapService}. */
+    private final Optional<ServiceMap> map;
+
+    private final MapRunner maps;
     private volatile int maxResultBytes;
     private volatile int maxPredictionBytes;
     /** How many exceptions of each type the service has thrown, by kind of call. */
@@ -50,6 +64,8 @@ public final class ServiceRunner {
 
     public ServiceRunner(ReplicatedService service, Limits limits) {
         this.service = service;
+        map = service instanceof MapService own ? Optional.of(own.serviceMap()) : Optional.empty();
+        maps = new MapRunner(map);
         use(limits);
     }
 
@@ -64,7 +80,50 @@ public final class ServiceRunner {
         return service instanceof PredictingService;
     }
 
+    /** What carries out the effects for the map's store, on other threads. */
+    public MapRunner maps() {
+        return maps;
+    }
+
     // --- operations
+
+    /**
+     * Carries out an execution, a read, a prediction or a judgement.
+     *
+     * @param first see {@link #execute(Effect.Execute, Consumer)}
+     * @throws IOException if the map's store has failed
+     */
+    public Event call(Effect.ForService effect, Consumer<Event> first) throws IOException {
+        try {
+            if (effect instanceof Effect.Execute execute) {
+                return execute(execute, first::accept);
+            } else if (effect instanceof Effect.Read read) {
+                return read(read);
+            } else if (effect instanceof Effect.Predict predict) {
+                return predict(predict);
+            }
+            return judge((Effect.Judge) effect);
+        } catch (MapDamagedException e) {
+            return new Event.StateDamaged(e.getMessage());
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Whether the map has met a fault, so that what the service has just returned or thrown means nothing. */
+    private boolean isMapUnusable() {
+        return map.isPresent() && !map.get().store().isUsable();
+    }
+
+    private void checkMap(SequenceNumber at) {
+        try {
+            if (map.isPresent()) {
+                map.get().afterOperation(at);
+            }
+        } catch (StoreException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /**
      * Executes a batch.
@@ -75,6 +134,7 @@ public final class ServiceRunner {
     public Event.Executed execute(Effect.Execute effect, Consumer<Event.Executed> first) {
         List<Result> results = new ArrayList<>();
         long bytes = 0;
+        checkMap(effect.sequenceNumber());
         for (Operation operation : effect.operations()) {
             if (bytes >= PORTION_BYTES) {
                 first.accept(new Event.Executed(effect.sequenceNumber(), results));
@@ -82,6 +142,7 @@ public final class ServiceRunner {
                 bytes = 0;
             }
             Result result = execute(operation);
+            checkMap(effect.sequenceNumber());
             results.add(result);
             bytes += result.value().length();
         }
@@ -101,6 +162,13 @@ public final class ServiceRunner {
 
     /** Reads in the present state. */
     public Event.ReadDone read(Effect.Read effect) {
+        Event.ReadDone done = askService(effect);
+        return isMapUnusable()
+                ? new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED))
+                : done;
+    }
+
+    private Event.ReadDone askService(Effect.Read effect) {
         RequestId id = effect.read();
         Operation operation = new Operation(id.client(), executed, effect.operation());
         try {
@@ -144,6 +212,9 @@ public final class ServiceRunner {
 
     /** Logs the 1st, 2nd, 4th, 8th and so on of each type: clients can cause any number of them. */
     private void log(String what, Object where, Exception e) {
+        if (isMapUnusable()) {
+            return; // The service is not to blame.
+        }
         long times = failures.merge(what + " " + e.getClass().getName(), 1L, Long::sum);
         if (Long.bitCount(times) == 1) {
             LOG.warn("The service {} {}. This is exception number {} of its type", what, where, times, e);
@@ -188,6 +259,9 @@ public final class ServiceRunner {
 
     /** A snapshot that is still to be written: on any thread, while the service goes on. */
     public interface PendingSnapshot {
+        /** Makes the service's map durable, before {@link #write}. Throws {@link MapDamagedException} if there is no snapshot. */
+        default void storeMap() throws IOException {}
+
         /** Throws if the service cannot write its state: a replica without checkpoints cannot go on. */
         Event.SnapshotTaken write() throws IOException;
 
@@ -197,23 +271,25 @@ public final class ServiceRunner {
 
     /** The state at this moment; throws if the service cannot write it. */
     public PendingSnapshot takeSnapshot(Effect.TakeSnapshot effect) throws IOException {
+        if (map.isPresent()) {
+            return new MapSnapshot(effect, map.get());
+        }
         Optional<StateView> frozen = service.freeze();
         if (frozen.isPresent()) {
             return new FrozenSnapshot(effect, frozen.get());
         }
         StateImage.Builder image = new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage));
         service.snapshot(image.writer());
-        return () -> taken(effect, image);
+        return () -> taken(effect, image.build());
     }
 
-    private Event.SnapshotTaken taken(Effect.TakeSnapshot effect, StateImage.Builder builder) {
-        StateImage image = builder.build();
+    private Event.SnapshotTaken taken(Effect.TakeSnapshot effect, StateImage image) {
         lastImage = image;
         lastImageAt = effect.sequenceNumber();
         return new Event.SnapshotTaken(effect.sequenceNumber(), image);
     }
 
-    private final class FrozenSnapshot implements PendingSnapshot {
+    private class FrozenSnapshot implements PendingSnapshot {
         private final Effect.TakeSnapshot effect;
         private final StateView view;
 
@@ -226,7 +302,11 @@ public final class ServiceRunner {
         public Event.SnapshotTaken write() throws IOException {
             StateImage.Builder image = new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage));
             view.write(image.writer());
-            return taken(effect, image);
+            return taken(effect, image.build().with(root()));
+        }
+
+        Optional<MapRoot> root() {
+            return Optional.empty();
         }
 
         @Override
@@ -235,15 +315,58 @@ public final class ServiceRunner {
         }
     }
 
-    /** Throws if the service does not accept a state that another replica's service wrote. */
+    /** The fields of a {@link MapService} are written like any view. Its map adds only its root. */
+    private final class MapSnapshot extends FrozenSnapshot {
+        private final SequenceNumber at;
+        private final MapStore store;
+        private final Tree tree;
+
+        /** Null until the map is stored. */
+        private Optional<MapRoot> root;
+
+        private MapSnapshot(Effect.TakeSnapshot effect, ServiceMap map) throws IOException {
+            super(effect, map.freezeFields());
+            at = effect.sequenceNumber();
+            store = map.store();
+            tree = map.freezeTree();
+        }
+
+        @Override
+        public void storeMap() throws IOException {
+            root = store.writeCheckpoint(at, tree);
+        }
+
+        @Override
+        Optional<MapRoot> root() {
+            return Objects.requireNonNull(root, "the map is not stored yet");
+        }
+    }
+
+    /**
+     * Gives the service a state.
+     *
+     * @throws IOException if the service does not accept a state that another replica's service wrote
+     * @throws MapDamagedException if the state's map is damaged or missing
+     */
     public Event.StateInstalled install(Effect.InstallState effect) throws IOException {
-        if (!isInService(effect)) {
-            service.restore(new SnapshotReader(effect.image().service()));
+        if (isMapUnusable() || !isInService(effect)) {
+            restore(effect.sequenceNumber(), effect.image());
         }
         executed = effect.sequenceNumber();
         lastImage = effect.image();
         lastImageAt = executed;
         return new Event.StateInstalled(executed);
+    }
+
+    private void restore(SequenceNumber at, StateImage image) throws IOException {
+        SnapshotReader in = new SnapshotReader(image.service());
+        if (map.isPresent()) {
+            map.get().install(at, image.map(), in);
+        } else if (image.map().isPresent()) {
+            throw MapRunner.needsMapService();
+        } else {
+            service.restore(in);
+        }
     }
 
     /** Whether the service has that state already, as it does where an epoch ends. */

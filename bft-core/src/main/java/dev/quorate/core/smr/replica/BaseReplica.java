@@ -161,6 +161,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         mustDiscard = false;
         persistAgain();
         parts.effects.add(new Effect.Discard(parts.window.low()));
+        parts.mapUpkeep.onDiscarded(parts.window.low());
     }
 
     private void dispatch(Event event) {
@@ -207,6 +208,24 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.onStarted(started);
             retransmission().start();
             fetchStateIfNeeded(false);
+        } else {
+            onMapEvent(event);
+        }
+    }
+
+    /** The store of the service's map has answered. */
+    private void onMapEvent(Event event) {
+        if (event instanceof Event.NodesRead read) {
+            parts.stateSource.onRead(read);
+        } else if (event instanceof Event.NodesImported imported) {
+            parts.stateTransfer.onImported(imported);
+        } else if (event instanceof Event.Scrubbed) {
+            parts.mapUpkeep.onScrubbed();
+        } else if (event instanceof Event.StateDamaged damaged) {
+            parts.mapUpkeep.onScrubbed();
+            parts.stateTransfer.onDamaged(damaged.reason());
+        } else if (event instanceof Event.StateNotInstalled failed) {
+            parts.stateTransfer.onNotInstalled(failed.reason());
         }
     }
 
@@ -329,6 +348,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         parts.checkpoints.onTick();
         parts.stateSource.onTick();
         parts.stateTransfer.onTick();
+        parts.mapUpkeep.onTick();
         parts.backlog.onTick(isLeftBehind());
         fetchStateIfNeeded(parts.backlog.isHopeless());
         endTick();

@@ -15,6 +15,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
+import dev.quorate.core.smr.checkpoint.MapUpkeep;
 import dev.quorate.core.smr.checkpoint.StateSource;
 import dev.quorate.core.smr.checkpoint.StateTransfer;
 import dev.quorate.core.smr.execution.Backlog;
@@ -60,6 +61,7 @@ public final class ReplicaParts {
     public final StateTransfer stateTransfer;
     public final StateSource stateSource;
     public final FastReads fastReads;
+    final MapUpkeep mapUpkeep;
     final ReplayCheck replayCheck;
     final OrderlyStop orderlyStop = new OrderlyStop(this);
     private final PrimaryJudge judge;
@@ -117,6 +119,7 @@ public final class ReplicaParts {
                 self, quorums, config.epoch().firstView(config.n()), sealer, effects, limits, viewChanger, this::mode);
         stateTransfer = new StateTransfer(self, config.n(), quorums.weak(), sealer, checkpoints, execution, effects);
         stateSource = new StateSource(self, sealer, checkpoints.states(), effects);
+        mapUpkeep = new MapUpkeep(checkpoints, stateTransfer, effects);
         fastReads = new FastReads(config, replies, execution, effects, this::mode);
         replayCheck = new ReplayCheck(self, sealer, window, effects);
         judge = new PrimaryJudge(self, quorums, limits, synchronizer, window, pool);

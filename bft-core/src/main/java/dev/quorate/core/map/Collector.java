@@ -1,0 +1,135 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.storage.StateEngine;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One round of garbage collection: deletes the nodes of released trees that no whole tree has. It compares the trees from the root
+ * down and skips the subtrees that they share, so it costs what has changed between them.
+ *
+ * <p>Children are deleted before their parent. So a round that ends early, or in a crash, leaves nothing that the next one misses.
+ */
+final class Collector {
+    private final StateEngine engine;
+    private final NodeTable nodes;
+    private final Roots roots;
+    private final List<NodeId> kept;
+    private final List<StateEngine.Change> deletions = new ArrayList<>();
+    private long budget;
+
+    /** @param budget about how many nodes this round may delete */
+    Collector(StateEngine engine, NodeTable nodes, Roots roots, long budget) {
+        this.engine = engine;
+        this.nodes = nodes;
+        this.roots = roots;
+        this.budget = budget;
+        kept = roots.with(Roots.Status.WHOLE).stream()
+                .map(Roots.Root::id)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether no released tree is left. */
+    boolean run() throws StoreException {
+        for (Roots.Root released : roots.with(Roots.Status.RELEASED)) {
+            boolean isGone = dropTree(released.id());
+            if (isGone) {
+                roots.remove(released);
+                deletions.add(roots.change());
+            }
+            engine.write(List.copyOf(deletions), false);
+            deletions.clear();
+            if (!isGone) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Gives the root a parent, so that it is judged like any child. */
+    private boolean dropTree(NodeId id) throws StoreException {
+        Optional<Node> root = nodes.peek(id);
+        if (root.isEmpty()) {
+            root = nodes.partial(id).map(Node::parse);
+        }
+        if (root.isEmpty()) {
+            return true;
+        }
+        Node parent = Node.of(root.get().level() + 1, root.get().key(0), new Link(id));
+        return dropChildren(Node.parse(parent.encode(Link::id)), true);
+    }
+
+    /**
+     * Deletes the subtrees of {@code node} that no whole tree has. Returns false if the budget ran out.
+     *
+     * @param isPartial whether partial nodes may lie below it
+     */
+    private boolean dropChildren(Node node, boolean isPartial) throws StoreException {
+        boolean[] isKept = new boolean[node.count()];
+        for (NodeId tree : kept) {
+            markKept(node, tree, isKept);
+        }
+        for (int entry = 0; entry < node.count(); entry++) {
+            boolean needsVisit = node.isChild(entry) && (isPartial || !isKept[entry]);
+            if (needsVisit && !drop(node.childId(entry), isKept[entry], isPartial)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Deletes a node with its subtree. Of a node that is kept, only a partial copy goes. */
+    private boolean drop(NodeId id, boolean isKept, boolean mayBePartial) throws StoreException {
+        if (id.hasChildren()) {
+            Optional<Node> partial = mayBePartial ? nodes.partial(id).map(Node::parse) : Optional.empty();
+            Optional<Node> node = partial.isPresent() || isKept ? partial : nodes.peek(id);
+            if (node.isEmpty()) {
+                return true;
+            } else if (budget <= 0 || !dropChildren(node.get(), partial.isPresent())) {
+                return false;
+            } else if (partial.isPresent()) {
+                deletions.add(NodeTable.deletePartial(id));
+            }
+        }
+        if (!isKept) {
+            deletions.add(nodes.deleteWhole(id));
+            budget--;
+        }
+        return true;
+    }
+
+    /** Marks the children of {@code node} that a tree has. A child's key is a key below it, so that key leads to it in any tree. */
+    private void markKept(Node node, NodeId tree, boolean[] isKept) throws StoreException {
+        Node root = nodes.load(tree);
+        Node twin = null;
+        for (int entry = 0; entry < node.count(); entry++) {
+            if (isKept[entry] || !node.isChild(entry)) {
+                continue;
+            }
+            if (root.level() < node.level()) {
+                isKept[entry] = tree.equals(node.childId(entry));
+            } else if (twin != null && entry < twin.count() && node.hasSame(entry, twin, entry)) {
+                isKept[entry] = true; // The usual case, without a search.
+            } else {
+                Bytes key = node.key(entry);
+                if (twin == null || key.compareTo(twin.key(twin.count() - 1)) > 0) {
+                    twin = descend(root, node.level(), key);
+                }
+                isKept[entry] = node.hasSame(entry, twin, Math.max(0, twin.floor(key)));
+            }
+        }
+    }
+
+    /** The node of a level under which {@code key} would lie. */
+    private Node descend(Node root, int level, Bytes key) throws StoreException {
+        Node node = root;
+        while (node.level() > level) {
+            node = nodes.load(node.childId(Math.max(0, node.floor(key))));
+        }
+        return node;
+    }
+}

@@ -1,0 +1,51 @@
+package dev.quorate.core.smr.checkpoint;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
+import java.util.Collections;
+import java.util.List;
+
+/** Has the engine delete the maps of states that nobody needs, and scrub the current one. Idle unless a state has a map. */
+public final class MapUpkeep {
+    /** The status intervals between two steps of scrubbing. */
+    static final int SCRUB_TICKS = 10;
+
+    private final Checkpoints checkpoints;
+    private final StateTransfer transfer;
+    private final Effects effects;
+
+    private int ticks;
+    private boolean isScrubbing;
+
+    public MapUpkeep(Checkpoints checkpoints, StateTransfer transfer, Effects effects) {
+        this.checkpoints = checkpoints;
+        this.transfer = transfer;
+        this.effects = effects;
+    }
+
+    /** The store has discarded what lies below {@code stable}. A restart needs its newest state, and a transfer its target. */
+    public void onDiscarded(SequenceNumber stable) {
+        HeldStates states = checkpoints.states();
+        if (states.hasHeldMap()) {
+            SequenceNumber from = Collections.min(
+                    List.of(stable, states.stored(), transfer.target().orElse(stable)));
+            effects.add(new Effect.ReleaseMaps(from, states.leased()));
+        }
+    }
+
+    /** A status interval has passed. */
+    public void onTick() {
+        boolean hasUsableMap = checkpoints.states().hasHeldMap() && !transfer.isRunning() && !checkpoints.hasDiverged();
+        if (hasUsableMap && !isScrubbing && ++ticks == SCRUB_TICKS) {
+            ticks = 0;
+            isScrubbing = true;
+            effects.add(new Effect.Scrub());
+        }
+    }
+
+    /** The step has ended, with or without damage. */
+    public void onScrubbed() {
+        isScrubbing = false;
+    }
+}
