@@ -179,11 +179,6 @@ final class Experiment {
         return memoryKib(pid, "VmRSS:");
     }
 
-    /** The most that a process has had in use so far. */
-    static long peakResidentKib(long pid) throws IOException {
-        return memoryKib(pid, "VmHWM:");
-    }
-
     /** What a process has read so far, of sockets and files, as Linux counts it. */
     static long bytesRead(long pid) throws IOException {
         return Files.readAllLines(Path.of("/proc", String.valueOf(pid), "io")).stream()

@@ -88,7 +88,9 @@ class LargeStateTest {
             long pid = cluster.replica(replica.id()).pid();
             Experiment.say(
                     "%s uses %d MiB, and has used %d",
-                    replica.id(), Experiment.residentKib(pid) >> 10, Experiment.peakResidentKib(pid) >> 10);
+                    replica.id(),
+                    Experiment.residentKib(pid) >> 10,
+                    cluster.replica(replica.id()).peakResidentBytes().orElse(0) >> 20);
         }
     }
 }

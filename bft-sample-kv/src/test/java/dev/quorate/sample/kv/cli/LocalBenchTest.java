@@ -57,6 +57,25 @@ class LocalBenchTest {
         assertThat(result.get("completed")).asInstanceOf(INTEGER).isPositive();
     }
 
+    @Test
+    void oneCommandMeasuresMemoryDiskRestartAndCatchUp() {
+        Cli.Ended bench =
+                Cli.run(("bench --local --clients 2 --state 20 --entry 200 --request 100 --heap 256 --recovery"
+                                + " --warmup 0 --seconds 1 --json")
+                        .split(" "));
+
+        assertThat(bench.exitCode()).as("%s", bench).isZero();
+        Map<?, ?> result = parse(bench.out());
+        assertThat(result.get("entryBytes")).isEqualTo(200);
+        assertThat(result.get("footprints")).asInstanceOf(LIST).hasSize(4);
+        Map<?, ?> recovery = (Map<?, ?>) result.get("recovery");
+        assertThat(recovery.get("restartSeconds")).asInstanceOf(DOUBLE).isPositive();
+        // The replica has fetched the entries, which cannot be compressed.
+        assertThat(((Map<?, ?>) recovery.get("footprint")).get("storeMib"))
+                .asInstanceOf(DOUBLE)
+                .isGreaterThan(10);
+    }
+
     /** JSON is YAML, too. */
     private static Map<?, ?> parse(String json) {
         return (Map<?, ?>)

@@ -84,7 +84,11 @@ class MistakesTest {
         bench --local --plot a.svg      | --plot draws a curve: give a list of loads
         bench --local --plot NONE/a.svg --rate 1,2 | there is no folder for --plot NONE/a.svg
         bench DIR --state 10            | --state goes with --local
-        bench --local --state 0         | --state is 0, but has to be from 1 to 1024
+        bench --local --state 0         | --state is 0, but has to be from 1 to 102400
+        bench --local --entry 200       | --entry goes with --state
+        bench --local --state 1 --entry 0 | --entry is 0, but has to be from 32 to 262144
+        bench DIR --recovery            | --heap and --recovery go with --local
+        bench --local --recovery --replicas 1 | enough replicas to tolerate a fault
         bench --local --state 1 --reply 1 | --state goes with a --request of up to 8192 bytes, and no --reply
         bench --local --reply 262145    | --reply is 262145, but has to be from 0 to 262144
         workload DIR --clients 9        | --clients is 9, but has to be from 1 to 8

@@ -4,7 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.sample.kv.KvClient;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
  * @param measured how long each run takes
  * @param timeout how long a client waits for a result
  * @param state what the store is filled with and written to; empty if requests leave it alone
+ * @param recovery whether to measure how a replica recovers, under the last load
  */
 record Bench(
         int requestBytes,
@@ -32,21 +33,29 @@ record Bench(
         Duration measured,
         int runs,
         Duration timeout,
-        Optional<BenchState> state) {
+        Optional<BenchState> state,
+        boolean recovery) {
     private static final Duration SETTLING = Duration.ofSeconds(1);
+
+    /**
+     * All that was measured.
+     *
+     * @param results in the order of the loads
+     * @param footprints of each replica after the loads; empty unless the cluster is local
+     */
+    record Outcome(List<BenchResult> results, List<BenchFootprint> footprints, Optional<BenchRecovery> recovery) {}
 
     /**
      * Measures one load after the other. The heaviest comes first: one warm-up is enough then, and clients that are not
      * needed any more can go.
      *
      * @param loads from the lightest to the heaviest
-     * @param replicas their processes; empty if they are not known
-     * @return the results in the order of the loads
+     * @param local the replicas' processes, if they are known
      */
-    List<BenchResult> run(
+    Outcome run(
             KvFolder folder,
             ClusterConfig config,
-            List<ReplicaProcess> replicas,
+            Optional<LocalCluster> local,
             List<BenchLoad> loads,
             Progress progress)
             throws IOException, InterruptedException {
@@ -58,7 +67,8 @@ record Bench(
             if (state.isPresent()) {
                 state.get().fill(connected.get(0), timeout, progress);
             }
-            BenchMeter meter = new BenchMeter(connected.get(0).bft(), replicas);
+            BenchMeter meter = new BenchMeter(
+                    connected.get(0).bft(), local.map(LocalCluster::all).orElse(List.of()));
             for (int i = loads.size() - 1; i >= 0; i--) {
                 BenchLoad load = loads.get(i);
                 while (connected.size() > load.clients()) {
@@ -69,11 +79,28 @@ record Bench(
                 }
                 results.addFirst(measure(load, results.isEmpty() ? warmup : settling(), connected, meter, progress));
             }
-            return List.copyOf(results);
+            List<BenchFootprint> footprints = local.stream()
+                    .flatMap(cluster ->
+                            config.replicas().stream().map(replica -> BenchFootprint.of(cluster, replica.id())))
+                    .toList();
+            return new Outcome(
+                    List.copyOf(results),
+                    footprints,
+                    recovery
+                            ? Optional.of(BenchRecovery.measure(
+                                    local.orElseThrow(), loads.get(0), senders(connected), progress))
+                            : Optional.empty());
         } finally {
             progress.end();
             connected.forEach(KvClient::close);
         }
+    }
+
+    private List<Supplier<CompletableFuture<Void>>> senders(List<KvClient> clients) {
+        Bytes padding = Bytes.wrap(new byte[requestBytes]);
+        return clients.stream()
+                .<Supplier<CompletableFuture<Void>>>map(client -> () -> send(client, padding))
+                .toList();
     }
 
     private CompletableFuture<Void> send(KvClient client, Bytes padding) {
@@ -88,12 +115,8 @@ record Bench(
     private BenchResult measure(
             BenchLoad load, Duration before, List<KvClient> clients, BenchMeter meter, Progress progress)
             throws InterruptedException {
-        Bytes padding = Bytes.wrap(new byte[requestBytes]);
-        List<Supplier<CompletableFuture<Void>>> senders = clients.stream()
-                .<Supplier<CompletableFuture<Void>>>map(client -> () -> send(client, padding))
-                .toList();
         try (BenchClock clock = new BenchClock()) {
-            BenchLoop loop = new BenchLoop(load, senders, clock, before, measured, runs);
+            BenchLoop loop = new BenchLoop(load, senders(clients), clock, before, measured, runs);
             CompletableFuture<Void> end = loop.start();
             BenchSeconds seconds = new BenchSeconds(loop, clock, before, progress);
             List<BenchMeter.Reading> readings = new ArrayList<>();

@@ -16,7 +16,6 @@ import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
@@ -144,13 +143,8 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Bytes in a reply (default: ${DEFAULT-VALUE}).")
     private int replyBytes;
 
-    @Option(
-            names = "--state",
-            paramLabel = "MIB",
-            description =
-                    "With --local. Fill the store with this many MiB first, and have each request put its --request"
-                            + " bytes at a random place in it. Each replica needs a heap of three times the state.")
-    private Integer stateMib;
+    @Mixin
+    private BenchStateOptions state;
 
     @Option(
             names = "--timeout",
@@ -182,9 +176,7 @@ public final class BenchCommand implements Callable<Integer> {
         if (measured.isZero()) {
             throw CliException.mistake("--seconds has to be more than 0");
         }
-        if (stateMib != null) {
-            requireStateOptions();
-        }
+        state.check(target.local, requestBytes, replyBytes);
         Protocol chosen = protocol == null ? Protocol.PBFT : protocol;
         if (counter != null && (!target.local || chosen != Protocol.MINBFT)) {
             throw new ParameterException(spec.commandLine(), "--counter goes with --local --protocol minbft");
@@ -206,17 +198,6 @@ public final class BenchCommand implements Callable<Integer> {
         return measureLocal(chosen, durability == null ? Durability.SYNC : durability);
     }
 
-    private void requireStateOptions() {
-        BenchLoadOptions.requireRange("--state", stateMib, 1, BenchState.MAX_MIB);
-        if (!target.local) {
-            throw CliException.mistake("--state goes with --local, because it would write into the store of DIR");
-        }
-        if (replyBytes > 0 || requestBytes > BenchState.MAX_WRITE_BYTES) {
-            throw CliException.mistake(
-                    "--state goes with a --request of up to " + BenchState.MAX_WRITE_BYTES + " bytes, and no --reply");
-        }
-    }
-
     private Optional<UsigChoice> usig(Protocol chosen, Durability mode) {
         if (chosen != Protocol.MINBFT) {
             return Optional.empty();
@@ -229,16 +210,21 @@ public final class BenchCommand implements Callable<Integer> {
         ClusterConfig config = folder.config();
         List<BenchLoad> loads = loads(config.limits());
         Connections.requireClients(folder, config, mostClients(loads));
-        return measure(folder, config, Optional.empty(), List.of(), loads);
+        return measure(folder, config, Optional.empty(), Optional.empty(), loads);
     }
 
     private int measureLocal(Protocol chosen, Durability mode) throws IOException, InterruptedException {
         List<BenchLoad> loads = loads(Limits.defaults());
         int number = replicas == null ? ProtocolName.smallestCluster(chosen) : replicas;
         BenchLoadOptions.requireRange("--replicas", number, 1, MAX_REPLICAS);
+        if (state.measuresRecovery()
+                && (loads.size() > 1 || mode != Durability.SYNC || number < ProtocolName.smallestCluster(chosen))) {
+            throw CliException.mistake(
+                    "--recovery goes with one load, --durability sync, and enough replicas to tolerate a fault");
+        }
         Choices choices = UsigChoice.choices(chosen, usig(chosen, mode))
                 .withSignatures(signatures == null ? SignatureScheme.DEFAULT : SignaturesName.require(signatures));
-        LocalCluster.Plan plan = LocalCluster.Plan.of(chosen, number, mostClients(loads), ReplicaProcess.FULL_SPEED)
+        LocalCluster.Plan plan = LocalCluster.Plan.of(chosen, number, mostClients(loads), state.javaOptions())
                 .with(mode)
                 .with(choices);
         try (LocalCluster cluster = LocalCluster.create("kv-bench-", plan)) {
@@ -250,14 +236,12 @@ public final class BenchCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         try {
             KvFolder folder = cluster.folder();
-            if (stateMib != null) {
-                folder.describeNewStore(KvFolder.MAX_STORE_MIB);
-            }
+            folder.describeNewStore(KvFolder.MAX_STORE_MIB);
             cluster.start();
             try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
                 cluster.awaitReady(kv.bft());
             }
-            return measure(folder, cluster.config(), Optional.of(mode), cluster.all(), loads);
+            return measure(folder, cluster.config(), Optional.of(mode), Optional.of(cluster), loads);
         } catch (CliException e) {
             throw CliException.failure(e.getMessage() + " (the replicas' logs are in " + cluster.keepFolder() + ")", e);
         }
@@ -285,21 +269,16 @@ public final class BenchCommand implements Callable<Integer> {
             KvFolder folder,
             ClusterConfig config,
             Optional<Durability> mode,
-            List<ReplicaProcess> replicas,
+            Optional<LocalCluster> local,
             List<BenchLoad> loads)
             throws IOException, InterruptedException {
         PrintWriter err = spec.commandLine().getErr();
         Bench bench = new Bench(
-                requestBytes,
-                replyBytes,
-                warmup,
-                measured,
-                runs,
-                timeout,
-                Optional.ofNullable(stateMib).map(BenchState::new));
-        List<BenchResult> results = bench.run(folder, config, replicas, loads, new Progress(spec));
+                requestBytes, replyBytes, warmup, measured, runs, timeout, state.state(), state.measuresRecovery());
+        Bench.Outcome outcome = bench.run(folder, config, local, loads, new Progress(spec));
+        List<BenchResult> results = outcome.results();
         BenchReport report = new BenchReport(config, mode, bench);
-        print(results, report);
+        print(outcome, report);
         if (plot != null) {
             Files.writeString(plot, BenchPlot.draw(report.subject(), report.manner(loads.get(0)), results));
         }
@@ -313,14 +292,17 @@ public final class BenchCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void print(List<BenchResult> results, BenchReport report) {
+    private void print(Bench.Outcome outcome, BenchReport report) {
         PrintWriter out = spec.commandLine().getOut();
+        List<BenchResult> results = outcome.results();
         if (json) {
-            results.forEach(result -> out.println(BenchJson.of(report, result)));
+            results.forEach(result -> out.println(BenchJson.of(report, result, outcome)));
         } else if (results.size() > 1) {
             report.print(results, out);
+            BenchReport.printReplicas(outcome, out);
         } else {
             report.print(results.get(0), out);
+            BenchReport.printReplicas(outcome, out);
             if (ramp) {
                 BenchReport.printSeconds(results.get(0), out);
             }

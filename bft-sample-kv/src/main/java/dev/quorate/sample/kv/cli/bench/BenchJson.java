@@ -15,14 +15,15 @@ final class BenchJson {
     private BenchJson() {}
 
     /** One object, on one line. */
-    static String of(BenchReport report, BenchResult result) {
+    static String of(BenchReport report, BenchResult result, Bench.Outcome outcome) {
         ClusterConfig config = report.config();
         Bench bench = report.bench();
         return String.format(
                 Locale.ROOT,
                 "{\"protocol\":\"%s\",\"durability\":%s,\"replicas\":%d,\"clients\":%d,\"pipeline\":%d,\"rate\":%s,"
-                        + "\"requestBytes\":%d,\"replyBytes\":%d,\"stateMib\":%d,\"warmupSeconds\":%.3f,\"seconds\":%.3f,\"failed\":%d,"
-                        + "%s,\"runs\":[%s],\"perSecond\":%s}",
+                        + "\"requestBytes\":%d,\"replyBytes\":%d,\"stateMib\":%d,\"entryBytes\":%d,"
+                        + "\"warmupSeconds\":%.3f,\"seconds\":%.3f,\"failed\":%d,"
+                        + "%s,\"runs\":[%s],\"perSecond\":%s,\"footprints\":[%s],\"recovery\":%s}",
                 config.protocol().configName(),
                 report.durability()
                         .map(mode -> '"' + DurabilityName.nameOf(mode) + '"')
@@ -34,6 +35,7 @@ final class BenchJson {
                 bench.requestBytes(),
                 bench.replyBytes(),
                 bench.state().map(BenchState::mib).orElse(0),
+                bench.state().map(BenchState::entryBytes).orElse(0),
                 bench.warmup().toMillis() / 1e3,
                 bench.measured().toMillis() / 1e3,
                 result.failed(),
@@ -41,7 +43,22 @@ final class BenchJson {
                 result.runs().stream()
                         .map(run -> "{" + figures(List.of(run)) + "}")
                         .collect(Collectors.joining(",")),
-                result.perSecond());
+                result.perSecond(),
+                outcome.footprints().stream().map(BenchJson::footprint).collect(Collectors.joining(",")),
+                outcome.recovery().map(BenchJson::recovery).orElse("null"));
+    }
+
+    private static String footprint(BenchFootprint footprint) {
+        return "{\"peakResidentMib\":" + number(1, footprint.peakResidentMib()) + ",\"storeMib\":"
+                + number(1, footprint.storeMib()) + "}";
+    }
+
+    private static String recovery(BenchRecovery recovery) {
+        return "{\"restartSeconds\":" + number(2, recovery.restartSeconds())
+                + ",\"catchUpSeconds\":" + number(2, recovery.catchUpSeconds())
+                + ",\"requestsPerSecond\":" + number(1, recovery.requestsPerSecond())
+                + ",\"failed\":" + recovery.failed()
+                + ",\"footprint\":" + footprint(recovery.footprint()) + "}";
     }
 
     private static String figures(List<BenchRun> runs) {
@@ -71,7 +88,11 @@ final class BenchJson {
     }
 
     private static String median(int decimals, List<BenchRun> runs, ToDoubleFunction<BenchRun> figure) {
-        double median = Spread.of(runs.stream().mapToDouble(figure).toArray()).median();
-        return Double.isFinite(median) ? String.format(Locale.ROOT, "%." + decimals + "f", median) : "null";
+        return number(
+                decimals, Spread.of(runs.stream().mapToDouble(figure).toArray()).median());
+    }
+
+    private static String number(int decimals, double value) {
+        return Double.isFinite(value) ? String.format(Locale.ROOT, "%." + decimals + "f", value) : "null";
     }
 }

@@ -51,6 +51,7 @@ final class BenchLoop {
     private final AtomicInteger running = new AtomicInteger();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile Throwable lastFailure;
+    private volatile boolean stopped;
 
     /**
      * Nothing is sent yet.
@@ -84,6 +85,11 @@ final class BenchLoop {
         return ended;
     }
 
+    /** Ends the load early. */
+    void stop() {
+        stopped = true;
+    }
+
     /** How many requests have got a result so far. */
     long answered() {
         return answered.sum();
@@ -114,7 +120,7 @@ final class BenchLoop {
             record(due, now);
             due = nextDue(now);
         }
-        if (due >= end) {
+        if (due >= end || stopped) {
             if (running.decrementAndGet() == 0) {
                 ended.complete(null);
             }

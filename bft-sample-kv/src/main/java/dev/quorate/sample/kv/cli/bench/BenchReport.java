@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,7 +33,8 @@ record BenchReport(ClusterConfig config, Optional<Durability> durability, Bench 
                 + durability.map(mode -> ", " + DurabilityName.nameOf(mode)).orElse("") + ", " + config.n()
                 + " replicas; requests of " + bench.requestBytes() + " bytes"
                 + bench.state()
-                        .map(state -> ", written to a state of " + state.mib() + " MiB")
+                        .map(state -> ", written to a state of " + state.mib() + " MiB in entries of "
+                                + state.entryBytes() + " bytes")
                         .orElse(", replies of " + bench.replyBytes());
     }
 
@@ -122,6 +124,28 @@ record BenchReport(ClusterConfig config, Optional<Durability> durability, Bench 
         out.println("batch: how many requests were ordered together, on average");
         out.println(
                 "µs: processor time that a request cost, at the clients and at all replicas (? if those run elsewhere)");
+    }
+
+    /** What local replicas needed, and how one of them recovered. */
+    static void printReplicas(Bench.Outcome outcome, PrintWriter out) {
+        if (!outcome.footprints().isEmpty()) {
+            out.println("memory      " + each(outcome, BenchFootprint::peakResidentMib) + " MiB resident at the peak");
+            out.println("disk        " + each(outcome, BenchFootprint::storeMib) + " MiB in the stores");
+        }
+        outcome.recovery().ifPresent(recovery -> {
+            out.println(
+                    "restart     " + Spread.digits(recovery.restartSeconds()) + " s until a killed replica is ready");
+            out.println("catch-up    " + Spread.digits(recovery.catchUpSeconds()) + " s from an empty store, with "
+                    + Spread.digits(recovery.footprint().peakResidentMib()) + " MiB resident; meanwhile "
+                    + Spread.digits(recovery.requestsPerSecond()) + " requests/s, " + recovery.failed() + " failed");
+        });
+    }
+
+    private static String each(Bench.Outcome outcome, ToDoubleFunction<BenchFootprint> figure) {
+        return outcome.footprints().stream()
+                .mapToDouble(figure)
+                .mapToObj(Spread::digits)
+                .collect(Collectors.joining(" + "));
     }
 
     /** How a cluster got going. */

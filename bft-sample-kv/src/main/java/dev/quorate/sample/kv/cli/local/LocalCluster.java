@@ -134,13 +134,18 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Throws if a replica has ended. */
+    public void requireAlive() throws IOException {
+        for (ReplicaProcess replica : all()) {
+            replica.requireAlive();
+        }
+    }
+
     /** Waits until every replica says that it is connected to every other one; returns what they said. */
     public SortedMap<ReplicaId, ReplicaStatus> awaitReady(BftClient client) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         while (true) {
-            for (ReplicaProcess replica : all()) {
-                replica.requireAlive();
-            }
+            requireAlive();
             SortedMap<ReplicaId, ReplicaStatus> answers = StatusProbe.ask(client, ROUND);
             boolean connected = answers.values().stream()
                     .allMatch(status -> status.connectedReplicas().size() == config.n() - 1);

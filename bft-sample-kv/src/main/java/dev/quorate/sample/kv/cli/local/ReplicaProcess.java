@@ -6,6 +6,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -48,9 +50,13 @@ public final class ReplicaProcess {
 
     private final ReplicaId id;
     private final Path log;
+    /** Where the output of this process begins in the log. */
+    private final long logStart;
+
     private final Process process;
 
-    private ReplicaProcess(ReplicaId id, Path log, Process process) {
+    private ReplicaProcess(ReplicaId id, Path log, long logStart, Process process) {
+        this.logStart = logStart;
         this.id = id;
         this.log = log;
         this.process = process;
@@ -69,11 +75,12 @@ public final class ReplicaProcess {
         command.addAll(
                 List.of("replica", folder.path().toString(), String.valueOf(id.value()), "--until-end-of-input"));
         command.addAll(List.of("--durability", DurabilityName.nameOf(durability)));
+        long logStart = log.toFile().length();
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
-        return new ReplicaProcess(id, log, process);
+        return new ReplicaProcess(id, log, logStart, process);
     }
 
     public long pid() {
@@ -91,6 +98,34 @@ public final class ReplicaProcess {
     /** Only once it has ended. */
     public int exitCode() {
         return process.exitValue();
+    }
+
+    /** What this process has printed and logged so far. */
+    public String output() throws IOException {
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(logStart);
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Waits until it listens at its address. Throws if it ends first. */
+    public void awaitListening() throws IOException, InterruptedException {
+        while (!output().contains("replica " + id.value() + " listens on")) {
+            requireAlive();
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** The most memory that it has used so far. Only Linux tells, and only while the process runs. */
+    public OptionalLong peakResidentBytes() {
+        try {
+            return Files.readAllLines(Path.of("/proc", String.valueOf(pid()), "status")).stream()
+                    .filter(line -> line.startsWith("VmHWM:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+                    .findFirst();
+        } catch (IOException e) {
+            return OptionalLong.empty();
+        }
     }
 
     /** What it has received and sent since its start; empty if it does not answer. */

@@ -28,7 +28,14 @@ class BenchReportTest {
 
     private List<String> print(int runs, Consumer<BenchReportTest.Printing> what) throws IOException {
         Bench bench = new Bench(
-                0, 0, Duration.ofSeconds(60), Duration.ofSeconds(10), runs, Duration.ofSeconds(10), Optional.empty());
+                0,
+                0,
+                Duration.ofSeconds(60),
+                Duration.ofSeconds(10),
+                runs,
+                Duration.ofSeconds(10),
+                Optional.empty(),
+                false);
         KvFolder cluster = KvFolder.create(folder, Protocol.PBFT, List.of(1, 2, 3, 4), 1);
         StringWriter out = new StringWriter();
         what.accept(new Printing(
