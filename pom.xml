@@ -31,6 +31,7 @@
     <module>bft-usig-testkit</module>
     <module>bft-usig-isolated</module>
     <module>bft-core</module>
+    <module>bft-state-rocksdb</module>
     <module>bft-test-support</module>
     <module>bft-transport</module>
     <module>bft-trace</module>
@@ -54,6 +55,7 @@
     <bouncycastle.version>1.86</bouncycastle.version>
     <netty.version>4.2.18.Final</netty.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
@@ -169,6 +171,11 @@
       </dependency>
       <dependency>
         <groupId>dev.quorate</groupId>
+        <artifactId>bft-state-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
         <artifactId>bft-store-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -192,6 +199,11 @@
         <artifactId>AmazonCorrettoCryptoProvider</artifactId>
         <version>${corretto-crypto.version}</version>
         <classifier>linux-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

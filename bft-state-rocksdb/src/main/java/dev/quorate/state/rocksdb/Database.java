@@ -1,0 +1,142 @@
+package dev.quorate.state.rocksdb;
+
+import dev.quorate.core.storage.StateEngine.Change;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/** One open database. Using it during or after {@link #close} crashes the JVM. */
+final class Database implements Closeable {
+    /** A batch's header, and at most what it adds to each change. */
+    private static final int FRAMING_BYTES = 12;
+
+    private final Options options;
+    private final SyncMark mark;
+    private RocksDB db;
+
+    private Database(Options options, SyncMark mark) {
+        this.options = options;
+        this.mark = mark;
+    }
+
+    /** Opens or creates a database. It has every synced write, or this throws an exception for which {@link #isDamage} holds. */
+    static Database open(Path directory, Tuning tuning) throws IOException, RocksDBException {
+        PrivateFiles.createDirectory(directory);
+        SyncMark mark = new SyncMark(directory);
+        Database database = new Database(tuning.options(), mark);
+        try {
+            database.recover(directory);
+            return database;
+        } catch (IOException | RocksDBException | RuntimeException e) {
+            database.close();
+            throw e;
+        }
+    }
+
+    private void recover(Path directory) throws IOException, RocksDBException {
+        // Creating a database over one that has lost its CURRENT would delete the records.
+        options.setCreateIfMissing(
+                Directories.list(directory, Directories.TABLE).isEmpty()
+                        && Directories.list(directory, Directories.WAL).isEmpty());
+        options.setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
+        try {
+            db = RocksDB.open(options, directory.toString());
+        } catch (RocksDBException e) {
+            if (!isDamage(e)) {
+                throw e;
+            }
+            // A loss of power may garble writes that were not synced. Look before cutting them off: the rest of a WAL
+            // that is
+            // corrupt at an earlier place is worth salvaging.
+            options.setCreateIfMissing(false).setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
+            try (RocksDB trial = RocksDB.openReadOnly(options, directory.toString())) {
+                requireSyncedWrites(trial);
+            }
+            db = RocksDB.open(options, directory.toString());
+        }
+        requireSyncedWrites(db);
+    }
+
+    private void requireSyncedWrites(RocksDB recovered) throws IOException, RocksDBException {
+        long synced = mark.read();
+        long last = recovered.getLatestSequenceNumber();
+        if (last < synced) {
+            String what = "change " + synced + " was synced, but the WAL is readable only up to change " + last;
+            throw new RocksDBException(what, new Status(Status.Code.Corruption, Status.SubCode.None, what));
+        }
+    }
+
+    /** Whether files are corrupt or missing, as opposed to a disk that is full or fails. */
+    static boolean isDamage(RocksDBException e) {
+        Status status = e.getStatus();
+        if (status == null) {
+            return false;
+        }
+        // The Java binding has no code for a missing file.
+        String text = String.valueOf(status.getState());
+        return switch (status.getCode()) {
+            case Corruption, NotFound -> true;
+            case IOError -> text.contains("No such file or directory");
+            case InvalidArgument -> text.contains("does not exist");
+            default -> false;
+        };
+    }
+
+    Optional<Bytes> get(Bytes key) throws RocksDBException {
+        return Optional.ofNullable(db.get(key.unsafeArray())).map(Bytes::wrap);
+    }
+
+    void write(List<Change> changes, boolean sync) throws IOException, RocksDBException {
+        // Read first: if the error was corruption, the write below fails and says so.
+        boolean failedInBackground = db.getLongProperty("rocksdb.background-errors") > 0;
+        try (WriteBatch batch = new WriteBatch(batchBytes(changes));
+                WriteOptions how = new WriteOptions().setSync(sync)) {
+            for (Change change : changes) {
+                if (change.value().isPresent()) {
+                    batch.put(change.key().unsafeArray(), change.value().get().unsafeArray());
+                } else {
+                    batch.delete(change.key().unsafeArray());
+                }
+            }
+            db.write(how, batch);
+        }
+        if (failedInBackground) {
+            // RocksDB would go on without compactions, and later block each write until there is room.
+            throw new IOException("a compaction could not write its files");
+        }
+        if (sync) {
+            mark.write(db.getLatestSequenceNumber());
+        }
+    }
+
+    private static int batchBytes(List<Change> changes) {
+        long bytes = FRAMING_BYTES;
+        for (Change change : changes) {
+            bytes += FRAMING_BYTES
+                    + change.key().length()
+                    + change.value().orElse(Bytes.EMPTY).length();
+        }
+        return (int) Math.min(bytes, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (mark;
+                options) {
+            if (db != null) {
+                db.close();
+            }
+        }
+    }
+}

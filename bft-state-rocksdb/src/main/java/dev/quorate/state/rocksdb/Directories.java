@@ -1,0 +1,39 @@
+package dev.quorate.state.rocksdb;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Lists and deletes the directories of databases. */
+final class Directories {
+    static final String TABLE = ".sst";
+    static final String WAL = ".log";
+
+    private Directories() {}
+
+    /** The files whose names end in {@code suffix}, the highest number first. */
+    static List<Path> list(Path directory, String suffix) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Deletes a directory with its contents, if it exists. Follows no links. */
+    static void delete(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path child : list(path, "")) {
+                delete(child);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+}

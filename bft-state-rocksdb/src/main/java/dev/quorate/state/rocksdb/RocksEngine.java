@@ -1,0 +1,234 @@
+package dev.quorate.state.rocksdb;
+
+import dev.quorate.core.storage.StateEngine;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.storage.StoreException.Reason;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An engine on RocksDB. Its directory holds the database {@code current}, the database {@code old} that was set aside, and
+ * {@code trash} while a database is being deleted.
+ */
+final class RocksEngine implements StateEngine {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
+
+    private final Path directory;
+    private final Path current;
+    private final Path old;
+    private final Path trash;
+    private final Tuning tuning = new Tuning();
+    /** Shared to use a database, and exclusive to close one. */
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+    /** Null once the engine is closed, or if a new database could not be opened. */
+    private Database database;
+    /** Null if nothing is set aside. */
+    private Salvage salvage;
+
+    private boolean closed;
+    /** Set when a change has failed. It may be half done, so no other change may follow. */
+    private volatile StoreException failure;
+
+    private RocksEngine(Path directory) {
+        this.directory = directory;
+        this.current = directory.resolve("current");
+        this.old = directory.resolve("old");
+        this.trash = directory.resolve("trash");
+    }
+
+    static StateEngine open(Path directory) throws StoreException {
+        RocksEngine engine = new RocksEngine(directory);
+        try {
+            engine.change(engine.lock.writeLock(), engine::recover);
+            return engine;
+        } catch (StoreException | RuntimeException e) {
+            engine.close();
+            throw e;
+        }
+    }
+
+    private void recover() throws IOException, RocksDBException {
+        PrivateFiles.createDirectory(directory);
+        Directories.delete(trash);
+        try {
+            database = Database.open(current, tuning);
+        } catch (RocksDBException e) {
+            if (!Database.isDamage(e)) {
+                throw e;
+            }
+            LOG.warn("{} is corrupt ({}), and was set aside. The map will be rebuilt", current, e.getMessage());
+            moveAside();
+        }
+        PrivateFiles.syncDirectory(directory); // The last process may have ended just after a rename.
+        openSalvage();
+    }
+
+    @Override
+    public Optional<Bytes> get(Bytes key) throws StoreException {
+        lock.readLock().lock();
+        try {
+            if (database == null) {
+                throw closed ? closedAlready() : failedAlready();
+            }
+            return database.get(key);
+        } catch (RocksDBException e) {
+            throw explain(e);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    @Override
+    public void write(List<Change> changes, boolean sync) throws StoreException {
+        change(lock.readLock(), () -> database.write(changes, sync));
+    }
+
+    @Override
+    public void setAside() throws StoreException {
+        change(lock.writeLock(), () -> {
+            Database damaged = database;
+            database = null;
+            damaged.close();
+            moveAside();
+            openSalvage();
+        });
+    }
+
+    private void moveAside() throws IOException, RocksDBException {
+        if (PrivateFiles.exists(old)) {
+            delete(current);
+        } else {
+            for (Path wal : Directories.list(current, Directories.WAL)) {
+                PrivateFiles.sync(wal);
+            }
+            rename(current, old);
+        }
+        database = Database.open(current, tuning);
+    }
+
+    private void openSalvage() throws IOException {
+        if (salvage == null && PrivateFiles.exists(old)) {
+            salvage = Salvage.open(old, tuning);
+        }
+    }
+
+    @Override
+    public Optional<Bytes> salvage(Bytes key) {
+        lock.readLock().lock();
+        try {
+            return salvage == null ? Optional.empty() : salvage.get(key);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    @Override
+    public void dropSalvage() throws StoreException {
+        change(lock.writeLock(), this::closeSalvage);
+        change(lock.readLock(), () -> delete(old)); // This may take long, and reads go on meanwhile.
+    }
+
+    private void closeSalvage() {
+        if (salvage != null) {
+            salvage.close();
+            salvage = null;
+        }
+    }
+
+    /** Renames first, so that a crash leaves no part of the database under its name. */
+    private void delete(Path database) throws IOException {
+        if (PrivateFiles.exists(database)) {
+            rename(database, trash);
+            Directories.delete(trash);
+        }
+    }
+
+    private void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        PrivateFiles.syncDirectory(directory);
+    }
+
+    @Override
+    public void close() throws StoreException {
+        lock.writeLock().lock();
+        Database last = database;
+        try (tuning;
+                last) {
+            closed = true;
+            database = null;
+            closeSalvage();
+        } catch (IOException e) {
+            throw failed(PrivateFiles.explain(e), e);
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    private interface Action {
+        void run() throws IOException, RocksDBException;
+    }
+
+    private void change(Lock held, Action action) throws StoreException {
+        held.lock();
+        try {
+            if (closed || failure != null) {
+                throw closed ? closedAlready() : failedAlready();
+            }
+            attempt(action);
+        } finally {
+            held.unlock();
+        }
+    }
+
+    private void attempt(Action action) throws StoreException {
+        try {
+            action.run();
+        } catch (RocksDBException e) {
+            if (database != null && Database.isDamage(e)) {
+                throw explain(e); // The caller may go on with setAside.
+            }
+            failure = failed(e.getMessage(), e);
+            throw failure;
+        } catch (IOException e) {
+            failure = failed(PrivateFiles.explain(e), e);
+            throw failure;
+        }
+    }
+
+    private StoreException explain(RocksDBException e) {
+        return Database.isDamage(e)
+                ? new StoreException(Reason.DAMAGED, "the map in " + directory + " is corrupt: " + e.getMessage(), e)
+                : failed(e.getMessage(), e);
+    }
+
+    private StoreException failed(String why, Exception cause) {
+        return new StoreException(
+                Reason.FAILED,
+                "cannot use the map in " + directory + " (" + why
+                        + "). Stop the replica, see that the disk works and has" + " room, and start the replica again",
+                cause);
+    }
+
+    private StoreException failedAlready() {
+        return failure == null
+                ? failed("it could not be opened again", null)
+                : new StoreException(Reason.FAILED, failure.getMessage(), failure);
+    }
+
+    private StoreException closedAlready() {
+        return new StoreException(Reason.CLOSED, "the map in " + directory + " is closed");
+    }
+}

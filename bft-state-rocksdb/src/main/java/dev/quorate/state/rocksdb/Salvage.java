@@ -1,0 +1,136 @@
+package dev.quorate.state.rocksdb;
+
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads what is left of a damaged database. It ignores the MANIFEST and reads each file by itself, so a damaged file costs only its
+ * own records. In return, it may find a record that was deleted or overwritten. Thread-safe.
+ */
+final class Salvage implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);
+    private static final int MAX_OPEN_TABLES = 256;
+
+    /** A table file and its range of keys. An end of the range is null if its block is unreadable. */
+    private record Table(Path file, byte[] first, byte[] last) {
+        boolean mayHold(byte[] key) {
+            return (first == null || Arrays.compareUnsigned(first, key) <= 0)
+                    && (last == null || Arrays.compareUnsigned(key, last) <= 0);
+        }
+    }
+
+    private final Options options;
+    private final ReadOptions reading = new ReadOptions();
+    private final List<Table> tables = new ArrayList<>();
+    /** The least recently used one first. */
+    private final Map<Path, SstFileReader> readers = new LinkedHashMap<>(16, 0.75f, true);
+    /** The records of the WALs; null if they are unreadable. */
+    private RocksDB recent;
+
+    private Salvage(Options options) {
+        this.options = options;
+    }
+
+    static Salvage open(Path directory, Tuning tuning) throws IOException {
+        List<Path> files = Directories.list(directory, Directories.TABLE);
+        Salvage salvage = new Salvage(tuning.lenientOptions());
+        files.forEach(salvage::addTable);
+        salvage.replayWals(directory);
+        return salvage;
+    }
+
+    private void addTable(Path file) {
+        try (SstFileReaderIterator records = reader(file).newIterator(reading)) {
+            records.seekToFirst();
+            byte[] first = records.isValid() ? records.key() : null;
+            records.seekToLast();
+            tables.add(new Table(file, first, records.isValid() ? records.key() : null));
+        } catch (RocksDBException e) {
+            LOG.warn("Nothing can be salvaged from {}: {}", file, e.getMessage());
+        }
+    }
+
+    /** RocksDB replays WALs only into a database, so this makes an empty one and points it at them. */
+    private void replayWals(Path directory) {
+        Path empty = directory.resolve("replay");
+        try {
+            Directories.delete(empty);
+            RocksDB.open(options.setCreateIfMissing(true), empty.toString()).close();
+            options.setCreateIfMissing(false).setWalDir(directory.toString());
+            recent = RocksDB.openReadOnly(options, empty.toString());
+        } catch (IOException | RocksDBException e) {
+            LOG.warn("Nothing can be salvaged from the WALs in {}: {}", directory, e.getMessage());
+        }
+    }
+
+    synchronized Optional<Bytes> get(Bytes wanted) {
+        byte[] key = wanted.unsafeArray();
+        byte[] value = fromWals(key);
+        for (int i = 0; value == null && i < tables.size(); i++) {
+            if (tables.get(i).mayHold(key)) {
+                value = fromTable(tables.get(i).file(), key);
+            }
+        }
+        return Optional.ofNullable(value).map(Bytes::wrap);
+    }
+
+    private byte[] fromWals(byte[] key) {
+        try {
+            return recent == null ? null : recent.get(key);
+        } catch (RocksDBException e) {
+            return null;
+        }
+    }
+
+    private byte[] fromTable(Path file, byte[] key) {
+        try (SstFileReaderIterator records = reader(file).newIterator(reading)) {
+            records.seek(key);
+            return records.isValid() && Arrays.equals(records.key(), key) ? records.value() : null;
+        } catch (RocksDBException e) {
+            return null;
+        }
+    }
+
+    private SstFileReader reader(Path file) throws RocksDBException {
+        SstFileReader reader = readers.get(file);
+        if (reader == null) {
+            if (readers.size() == MAX_OPEN_TABLES) {
+                readers.remove(readers.keySet().iterator().next()).close();
+            }
+            reader = new SstFileReader(options);
+            try {
+                reader.open(file.toString());
+            } catch (RocksDBException e) {
+                reader.close();
+                throw e;
+            }
+            readers.put(file, reader);
+        }
+        return reader;
+    }
+
+    @Override
+    public synchronized void close() {
+        readers.values().forEach(SstFileReader::close);
+        if (recent != null) {
+            recent.close();
+        }
+        reading.close();
+        options.close();
+    }
+}

@@ -1,0 +1,91 @@
+package dev.quorate.state.rocksdb;
+
+import java.util.Objects;
+import java.util.Properties;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Filter;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.Options;
+import org.rocksdb.WALRecoveryMode;
+
+/**
+ * RocksDB's settings, chosen to save CPU time. The load is unusual: new keys arrive nearly in order, values are incompressible and
+ * never change, and about as many random old records are deleted as new ones are written.
+ */
+final class Tuning implements AutoCloseable {
+    private static final long MIB = 1 << 20;
+    private static final long WRITE_BUFFER_BYTES = 32 * MIB;
+    private static final int LEVEL_0_FILES = 12;
+
+    private final Filter filter = new BloomFilter(10);
+
+    /** New options, which the caller closes before this. */
+    Options options() {
+        return options(true);
+    }
+
+    /** The same for reading a damaged database, whose WALs need not be complete. */
+    Options lenientOptions() {
+        return options(false).setParanoidChecks(false).setWalRecoveryMode(WALRecoveryMode.SkipAnyCorruptedRecords);
+    }
+
+    private Options options(boolean verifyWals) {
+        // Notices a WAL that is missing or cut short between others. The Java binding has no setter for it.
+        Properties named = new Properties();
+        named.setProperty("track_and_verify_wals", String.valueOf(verifyWals));
+        try (DBOptions database = Objects.requireNonNull(DBOptions.getDBOptionsFromProps(named));
+                ColumnFamilyOptions family = new ColumnFamilyOptions()) {
+            Options options = new Options(database, family);
+            tuneMemory(options);
+            tuneCompaction(options);
+            boundFiles(options);
+            return options;
+        }
+    }
+
+    /**
+     * There is no block cache: the replica caches nodes on the heap, and a cache for indexes doubled the cost of a read. Each open
+     * table holds its index and filter, about 0.3 MiB, so the number of open files bounds that memory.
+     */
+    private void tuneMemory(Options options) {
+        options.setTableFormatConfig(
+                        new BlockBasedTableConfig().setNoBlockCache(true).setFilterPolicy(filter))
+                .setMaxOpenFiles(1000)
+                .setMaxFileOpeningThreads(1)
+                .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                .setMaxWriteBufferNumber(2)
+                .setAllowConcurrentMemtableWrite(false)
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(0.005);
+    }
+
+    /** Levels that only double let garbage grow to about the size of the live data, and so rewrite that data least often. */
+    private static void tuneCompaction(Options options) {
+        options.setCompressionType(CompressionType.NO_COMPRESSION)
+                .setMaxBytesForLevelMultiplier(2)
+                .setMaxBytesForLevelBase(LEVEL_0_FILES * WRITE_BUFFER_BYTES)
+                .setNumLevels(12)
+                .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
+                // A state transfer may write a GiB faster than it is compacted.
+                .setLevel0SlowdownWritesTrigger(4 * LEVEL_0_FILES)
+                .setLevel0StopWritesTrigger(6 * LEVEL_0_FILES);
+    }
+
+    private static void boundFiles(Options options) {
+        options.setAllowFAllocate(false)
+                .setMaxManifestFileSize(8 * MIB)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(MIB)
+                .setKeepLogFileNum(3)
+                .setStatsDumpPeriodSec(0);
+    }
+
+    @Override
+    public void close() {
+        filter.close();
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Keeps the map of a {@link dev.quorate.core.MapService} in RocksDB. Put this module on the class path, and
+ * {@link dev.quorate.core.storage.FileStore} finds it. {@code docs/storage.md} describes its needs.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.state.rocksdb;

@@ -1,0 +1,88 @@
+package dev.quorate.state.rocksdb;
+
+import static dev.quorate.store.testkit.Samples.OWNER;
+import static dev.quorate.store.testkit.Samples.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.storage.Durability;
+import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.ReplicaStore;
+import dev.quorate.core.storage.StateEngine;
+import dev.quorate.core.storage.StateEngine.Change;
+import dev.quorate.core.storage.StoreCheck;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.core.storage.disk.DirectoryDisk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which engine a store takes. */
+class ChoiceTest {
+    @TempDir
+    private Path folder;
+
+    /** Writes a record; returns whether it was there already. */
+    private static boolean use(StoreProvider provider) throws StoreException {
+        try (ReplicaStore store = provider.open(OWNER).store();
+                StateEngine engine = store.openEngine()) {
+            boolean found = engine.get(text("key")).isPresent();
+            engine.write(List.of(Change.put(text("key"), text("value"))), true);
+            return found;
+        }
+    }
+
+    private static boolean useWithoutTheModule(StoreProvider provider) throws StoreException {
+        ClassLoader usual = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        try {
+            return use(provider);
+        } finally {
+            Thread.currentThread().setContextClassLoader(usual);
+        }
+    }
+
+    private String report() throws StoreException {
+        return StoreCheck.check(new DirectoryDisk(folder)).toString();
+    }
+
+    @Test
+    void aNewStoreTakesRocksDbAndKeepsIt() throws Exception {
+        assertThat(use(FileStore.in(folder))).isFalse();
+        assertThat(use(FileStore.withHeapEngine(folder, Durability.SYNC))).isTrue();
+        assertThat(report()).contains("map: in RocksDB");
+        assertThat(folder.resolve("map-journal")).doesNotExist();
+    }
+
+    @Test
+    void aProgramMayAskForTheHeapEngineAndTheStoreKeepsIt() throws Exception {
+        assertThat(use(FileStore.withHeapEngine(folder, Durability.SYNC))).isFalse();
+        assertThat(use(FileStore.in(folder))).isTrue();
+        assertThat(report()).contains("map: in a journal");
+    }
+
+    @Test
+    void withoutTheModuleARocksDbStoreIsRefusedUntilItsMapIsDeleted() throws Exception {
+        use(FileStore.in(folder));
+        assertThatThrownBy(() -> useWithoutTheModule(FileStore.in(folder)))
+                .hasMessageContainingAll("bft-state-rocksdb is not on the class path", "delete that directory");
+        Directories.delete(folder.resolve("map-rocksdb"));
+        assertThat(useWithoutTheModule(FileStore.in(folder))).isFalse();
+        assertThat(report()).contains("map: in a journal");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theUnpackedLibraryIsDeletedWhileTheProcessRuns() throws Exception {
+        new RocksProvider().load();
+        assertThat(Files.readAllLines(Path.of("/proc/self/maps")))
+                .filteredOn(line -> line.contains("librocksdbjni"))
+                .isNotEmpty()
+                .allMatch(line -> line.endsWith("(deleted)"));
+    }
+}

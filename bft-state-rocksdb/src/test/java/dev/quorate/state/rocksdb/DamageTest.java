@@ -1,0 +1,205 @@
+package dev.quorate.state.rocksdb;
+
+import static dev.quorate.store.testkit.Samples.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.storage.StateEngine;
+import dev.quorate.core.storage.StateEngine.Change;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.storage.StoreException.Reason;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.Patience;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Damage to a database that has a third of its records in each of two tables, and a third in its WAL. */
+class DamageTest {
+    private static final int THIRD = 100;
+    private static final int ALL = 3 * THIRD;
+    private static final int BATCH = 10;
+
+    @TempDir
+    private static Path original;
+
+    @TempDir
+    private Path folder;
+
+    private Path current;
+    private StateEngine engine;
+
+    private static Bytes key(int number) {
+        return text("key " + (1000 + number));
+    }
+
+    private static Bytes value(int number) {
+        byte[] value = new byte[2000];
+        new Random(number).nextBytes(value);
+        return Bytes.wrap(value);
+    }
+
+    private static void write(StateEngine engine, int from, int to, boolean sync) throws StoreException {
+        for (int first = from; first < to; first += BATCH) {
+            List<Change> batch = IntStream.range(first, first + BATCH)
+                    .mapToObj(number -> Change.put(key(number), value(number)))
+                    .toList();
+            engine.write(batch, sync && first + BATCH == to);
+        }
+    }
+
+    @BeforeAll
+    static void fill() throws IOException {
+        new RocksProvider().load();
+        for (int from = 0; from < ALL; from += THIRD) {
+            try (StateEngine engine = RocksEngine.open(original)) { // Each start turns the WAL into a table.
+                write(engine, from, from + THIRD, true);
+            }
+        }
+    }
+
+    @BeforeEach
+    void copy() throws IOException {
+        current = folder.resolve("map/current");
+        Place.copy(original, current.getParent());
+    }
+
+    @AfterEach
+    void close() throws StoreException {
+        if (engine != null) {
+            engine.close();
+        }
+    }
+
+    private void open() throws StoreException {
+        close();
+        engine = RocksEngine.open(current.getParent());
+    }
+
+    /** The newest file whose name contains {@code part}. */
+    private Path file(String part) throws IOException {
+        return Directories.list(current, "").stream()
+                .filter(file -> file.getFileName().toString().contains(part))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void change(Path file, UnaryOperator<byte[]> how) throws IOException {
+        Files.write(file, how.apply(Files.readAllBytes(file)));
+    }
+
+    private static void flip(Path file, double where) throws IOException {
+        change(file, bytes -> {
+            bytes[(int) (where * bytes.length)] ^= 0x10;
+            return bytes;
+        });
+    }
+
+    private int readable(int count) throws StoreException {
+        int found = 0;
+        for (int number = 0; number < count; number++) {
+            found += engine.get(key(number)).equals(Optional.of(value(number))) ? 1 : 0;
+        }
+        return found;
+    }
+
+    /** Does what a replica does, and returns how many records it can salvage. The damage must not go unnoticed. */
+    private long noticeAndSalvage() throws StoreException {
+        try {
+            assertThat(readable(ALL))
+                    .as("records in an engine that reports no damage")
+                    .isZero();
+        } catch (StoreException e) {
+            assertThat(e.reason()).as(e.getMessage()).isEqualTo(Reason.DAMAGED);
+            engine.setAside();
+        }
+        long salvaged = salvageable();
+        write(engine, 0, BATCH, true);
+        open();
+        assertThat(readable(ALL)).isEqualTo(BATCH);
+        assertThat(salvageable()).as("after a restart").isEqualTo(salvaged);
+        return salvaged;
+    }
+
+    private long salvageable() {
+        return IntStream.range(0, ALL)
+                .filter(number -> engine.salvage(key(number)).equals(Optional.of(value(number))))
+                .count();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CURRENT", "MANIFEST", ".sst", ".log"})
+    void aMissingFileCostsOnlyItsOwnRecords(String name) throws Exception {
+        Files.delete(file(name));
+        open();
+        assertThat(noticeAndSalvage()).isEqualTo(name.startsWith(".") ? ALL - THIRD : ALL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CURRENT", "MANIFEST", ".sst", ".log"})
+    void aFlippedBitCostsOnlyTheRecordsNearIt(String name) throws Exception {
+        flip(file(name), 0.3);
+        open();
+        assertThat(noticeAndSalvage()).isGreaterThanOrEqualTo(name.startsWith(".") ? ALL - 3 * BATCH : ALL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MANIFEST", ".sst", ".log"})
+    void aFileThatLostItsEndIsNoticed(String name) throws Exception {
+        change(file(name), bytes -> Arrays.copyOf(bytes, bytes.length / 2));
+        open();
+        assertThat(noticeAndSalvage()).isGreaterThanOrEqualTo(ALL - THIRD);
+    }
+
+    @Test
+    void zerosInTheMiddleOfTheWalAreNoticed() throws Exception {
+        change(file(".log"), bytes -> {
+            Arrays.fill(bytes, 64 << 10, 96 << 10, (byte) 0);
+            return bytes;
+        });
+        open();
+        assertThat(noticeAndSalvage()).isBetween(ALL - 3L * BATCH, ALL - 1L);
+    }
+
+    @Test
+    void garbledWritesThatWereNotSyncedAreCutOff() throws Exception {
+        open();
+        write(engine, ALL, ALL + BATCH, true);
+        write(engine, ALL + BATCH, ALL + 5 * BATCH, false);
+        close();
+        flip(file(".log"), 0.5);
+        open();
+        assertThat(readable(ALL + 2 * BATCH)).isEqualTo(ALL + 2 * BATCH);
+        assertThat(readable(ALL + 5 * BATCH)).isEqualTo(ALL + 2 * BATCH);
+        assertThat(salvageable()).isZero();
+    }
+
+    @Test
+    void corruptionThatACompactionFindsIsReportedByAWrite() throws Exception {
+        flip(file(".sst"), 0.3);
+        // Twelve overlapping tables start a compaction, and each start makes one table.
+        for (int tables = 3; tables < 12; tables++) {
+            open();
+            engine.write(List.of(Change.put(key(0), value(0)), Change.delete(key(ALL))), false);
+        }
+        open();
+        Patience.eventually()
+                .untilAsserted(() -> assertThatThrownBy(() -> engine.write(List.of(Change.delete(key(ALL))), false))
+                        .hasFieldOrPropertyWithValue("reason", Reason.DAMAGED));
+        engine.setAside();
+        assertThat(noticeAndSalvage()).isGreaterThanOrEqualTo(ALL - BATCH);
+    }
+}
