@@ -39,6 +39,32 @@ public interface BftClient extends AutoCloseable {
     CompletableFuture<byte[]> read(byte[] operation);
 
     /**
+     * Gets a proof of entries of a {@link MapService}'s map, which anybody who has the cluster's configuration can check. Its
+     * checkpoint covers all earlier calls of {@link #invoke} on this client, and every operation of any client that had completed.
+     *
+     * <p>The proof has been verified with {@link #cluster()}. It also brings the handovers that the replicas still have, for
+     * checkers with an earlier configuration. This client cannot verify those: if they matter, use {@link #prove(ProofQuery,
+     * ClusterConfig)}.
+     *
+     * <p>The future fails as that of {@link #invoke} does. {@link InvocationException.Reason#REFUSED} means that the service does
+     * not {@linkplain MapService#mayProve allow} the proof, or has an empty map or none. {@link
+     * InvocationException.Reason#OVERLOADED} means that {@code requestsPerSession} proofs are open already.
+     */
+    default CompletableFuture<StateProof> prove(ProofQuery query) {
+        throw new UnsupportedOperationException("this runtime cannot get proofs");
+    }
+
+    /**
+     * The same for a checker whose configuration is known. The proof has been verified with that one, too, and brings no older
+     * handovers. It is refused if the replicas no longer have those that it takes.
+     *
+     * @throws IllegalArgumentException if {@code checker} is the configuration of another cluster
+     */
+    default CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
+        throw new UnsupportedOperationException("this runtime cannot get proofs");
+    }
+
+    /**
      * Asks every replica for its status. A replica's own report proves nothing. The future of a replica that does not
      * answer within two seconds completes with {@link InvocationException.Reason#TIMEOUT}.
      */

@@ -13,7 +13,7 @@ import java.util.Optional;
  * memory: call {@link #execute(Operation)}.
  */
 public abstract class MapService implements ReplicatedService {
-    private final ServiceMap map = new ServiceMap(this::freezeFields, this::restoreFields);
+    private final ServiceMap map = new ServiceMap(this::freezeFields, this::restoreFields, this::mayProve);
 
     protected MapService() {}
 
@@ -26,6 +26,19 @@ public abstract class MapService implements ReplicatedService {
     /** Answers a fast read, as {@link ReplicatedService#read} describes. The map is read-only. By default, reads are ordered. */
     protected ReadResult read(Operation operation, StateMap state) throws Exception {
         return ReplicatedService.super.read(operation);
+    }
+
+    /**
+     * Whether a client may get a {@linkplain BftClient#prove proof} of a range. By default, none may: a proof bypasses {@link
+     * #execute}, and so all access rules there. It also reveals up to 4 KiB of entries on each side of the range, and some keys from
+     * all over the map. Throw an {@link OperationRefusedException} to tell the client why not.
+     *
+     * <p>This runs on another thread, beside operations. Use only the arguments and fields that never change.
+     *
+     * @param state the map at the proof's checkpoint, read-only
+     */
+    protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException {
+        return false;
     }
 
     /** The present state, read-only: for the methods of a {@link PredictingService}, and for tests. */

@@ -105,7 +105,8 @@ public record MessageSizes(int n, int quorum, int signatureBytes, Limits limits,
     /** The largest whole message, in its envelope. */
     int largest() {
         int certificates = Math.max(stable(), hasStreams ? 0 : newView());
-        int payload = Math.max(Math.max(certificates, batch()), Math.max(committed(), statePart()));
+        int payload = Math.max(
+                Math.max(certificates, batch()), Math.max(committed(), Math.max(statePart(), StateProof.MAX_BYTES)));
         return Math.max(limits.maxBatchMessageBytes(), payload + ENVELOPE_BYTES);
     }
 

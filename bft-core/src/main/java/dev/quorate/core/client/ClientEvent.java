@@ -1,13 +1,17 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.Optional;
 
 /** What happens to a client. */
 public sealed interface ClientEvent {
@@ -15,12 +19,11 @@ public sealed interface ClientEvent {
      * Somebody wants an operation executed.
      *
      * @param ticket names the invocation in {@link ClientEffect.Complete} and {@link ClientEffect.Fail}; unique
-     * @param change whether it is for the replicas themselves: a {@link dev.quorate.core.SignedChange}
      */
-    record Invoke(long ticket, Bytes operation, boolean change) implements ClientEvent {
+    record Invoke(long ticket, Bytes operation, Request.Kind kind) implements ClientEvent {
         /** An operation of the service. */
         public Invoke(long ticket, Bytes operation) {
-            this(ticket, operation, false);
+            this(ticket, operation, Request.Kind.OPERATION);
         }
     }
 
@@ -33,6 +36,15 @@ public sealed interface ClientEvent {
 
     /** The caller wants a read-only operation answered; otherwise like {@link Invoke}. */
     record Read(long ticket, Bytes operation) implements ClientEvent {}
+
+    /**
+     * The caller wants a proof. It ends like an {@link Invoke}, with the encoded proof as its result.
+     *
+     * @param checker the configuration with which it will be checked; empty for as many earlier ones as possible
+     */
+    record Prove(long ticket, ProofQuery query, Optional<ClusterConfig> checker) implements ClientEvent {}
+
+    record ProofReplyReceived(Verified<ProofReply> reply) implements ClientEvent {}
 
     record ReadReplyReceived(Verified<ReadReply> reply) implements ClientEvent {}
 

@@ -86,6 +86,8 @@ public final class ClientProtocol {
     /** The replicas to which the channel broke. */
     private final Set<ReplicaId> disconnected = new TreeSet<>();
 
+    private final PendingProofs proofs = new PendingProofs(disconnected);
+
     /** The id that the client proposes, or the one that it uses. */
     private long session;
     /** Whether replicas were asked which id it may use. */
@@ -123,6 +125,7 @@ public final class ClientProtocol {
         fastReads = config.fastReads();
         replyQuorum = parts.requestQuorum(quorums, fastReads);
         reads = new PendingReads(config, self, session, by, parts, disconnected);
+        proofs.configure(config, by);
         sealer = by;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
         retryMillis = config.limits().get(Limit.CLIENT_RETRY);
@@ -142,6 +145,7 @@ public final class ClientProtocol {
         }
         startWaiting(); // The new configuration may allow more outstanding requests.
         unanswered.forEach(read -> order(read, effects));
+        proofs.startOver(effects);
     }
 
     /** The view in which the client believes the replicas to be. */
@@ -161,12 +165,17 @@ public final class ClientProtocol {
             several.invocations().forEach(invoke -> invoke(invoke, effects));
         } else if (event instanceof ClientEvent.Read read) {
             read(read, effects);
+        } else if (event instanceof ClientEvent.Prove prove) {
+            prove(prove, effects);
+        } else if (event instanceof ClientEvent.ProofReplyReceived received) {
+            proofs.receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.ReplyReceived received) {
             receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.ReadReplyReceived received) {
             receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.Connected connected) {
             disconnected.remove(connected.replica());
+            proofs.onChannelChanged(connected.replica(), effects);
         } else if (event instanceof ClientEvent.Disconnected lost) {
             disconnect(lost.replica(), effects);
         } else if (event instanceof ClientEvent.EpochBegan next) {
@@ -185,6 +194,7 @@ public final class ClientProtocol {
             case RETRY -> retry(timer.number(), effects);
             case DEADLINE -> giveUp(timer.number(), effects);
             case READ -> reads.expired(timer.number(), effects).ifPresent(failed -> order(failed, effects));
+            case PROOF -> proofs.onTimer(timer.number(), effects);
             case SAMPLE -> {
                 sampleNext = true;
                 samplingStarted = false;
@@ -199,6 +209,16 @@ public final class ClientProtocol {
         if (admit(invocation, invoke, effects)) {
             lastInvocation = invocation;
             effects.add(new ClientEffect.StartTimer(deadline(invocation), timeout));
+        }
+    }
+
+    /** Orders a request for a checkpoint, after the earlier invocations. {@link PendingProofs} does the rest. */
+    private void prove(ClientEvent.Prove prove, List<ClientEffect> effects) {
+        if (proofs.mayAdd() && waiting.size() < mayWait()) {
+            invoke(new ClientEvent.Invoke(prove.ticket(), Bytes.EMPTY, Request.Kind.CHECKPOINT), effects);
+            proofs.add(lastInvocation, prove);
+        } else {
+            effects.add(new ClientEffect.Fail(prove.ticket(), InvocationException.Reason.OVERLOADED));
         }
     }
 
@@ -302,7 +322,7 @@ public final class ClientProtocol {
         lastNumber++;
         numberOf.put(invocation, lastNumber);
         RequestId id = new RequestId(self, session, lastNumber);
-        started.add(new Started(invocation, invoke.ticket(), new Request(id, invoke.operation(), invoke.change())));
+        started.add(new Started(invocation, invoke.ticket(), new Request(id, invoke.operation(), invoke.kind())));
     }
 
     private void sendStarted(List<ClientEffect> effects) {
@@ -343,6 +363,7 @@ public final class ClientProtocol {
             outstanding.values().forEach(request -> effects.add(new ClientEffect.SendToAll(request.request)));
         }
         reads.hopeless(effects).forEach(failed -> order(failed, effects));
+        proofs.onChannelChanged(replica, effects);
     }
 
     private void retry(long number, List<ClientEffect> effects) {
@@ -357,6 +378,7 @@ public final class ClientProtocol {
 
     /** The deadline of an invocation has passed. */
     private void giveUp(long invocation, List<ClientEffect> effects) {
+        proofs.giveUp(invocation, effects);
         ClientEvent.Invoke neverSent = waiting.remove(invocation);
         Long number = numberOf.remove(invocation);
         if (readInvocations.remove(invocation)) {
@@ -442,7 +464,9 @@ public final class ClientProtocol {
     private void complete(long number, Outstanding request, Result result, List<ClientEffect> effects) {
         outstanding.remove(number);
         effects.add(new ClientEffect.StopTimer(retryTimer(number)));
-        if (numberOf.remove(request.invocation) != null) {
+        RequestId id = request.request.message().id();
+        if (numberOf.remove(request.invocation) != null
+                && !proofs.onResult(request.invocation, id, result, request.replies.keySet(), effects)) {
             effects.add(new ClientEffect.StopTimer(deadline(request.invocation)));
             effects.add(new ClientEffect.Complete(request.ticket, result));
         }

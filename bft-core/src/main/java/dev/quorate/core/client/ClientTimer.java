@@ -14,6 +14,8 @@ public record ClientTimer(Kind kind, long number) {
         DEADLINE,
         /** The replicas did not agree in time about the read of that number. */
         READ,
+        /** Time to ask the next replica for the proof of that invocation. */
+        PROOF,
         /** Time to send a request to all replicas from the start once more; number 0. */
         SAMPLE
     }

@@ -1,6 +1,8 @@
 package dev.quorate.core.map;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
@@ -35,6 +37,13 @@ public final class ServiceMap {
         void restore(SnapshotReader in) throws IOException;
     }
 
+    /** Decides who gets proofs. */
+    @FunctionalInterface
+    public interface ProofPolicy {
+        boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException;
+    }
+
+    private final ProofPolicy proofPolicy;
     private final FieldFreezer freezer;
     private final FieldRestorer restorer;
     private volatile MapStore store = MapStore.inMemory();
@@ -43,7 +52,8 @@ public final class ServiceMap {
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
     private long handedOverBytes;
 
-    public ServiceMap(FieldFreezer freezer, FieldRestorer restorer) {
+    public ServiceMap(FieldFreezer freezer, FieldRestorer restorer, ProofPolicy proofPolicy) {
+        this.proofPolicy = proofPolicy;
         this.freezer = freezer;
         this.restorer = restorer;
     }
@@ -65,6 +75,11 @@ public final class ServiceMap {
     /** The map as it is now, read-only. */
     public StateMap view() {
         return Transaction.reading(tree);
+    }
+
+    /** Asks the service whether a client may get a proof from the map of a checkpoint. On any thread. */
+    public boolean mayProve(ClientId client, ProofQuery query, Tree checkpoint) throws OperationRefusedException {
+        return proofPolicy.mayProve(client, query, Transaction.reading(checkpoint));
     }
 
     /** From now on the map lives in this store. To be called before the replica starts. */

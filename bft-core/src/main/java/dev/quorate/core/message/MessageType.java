@@ -38,7 +38,9 @@ public enum MessageType {
     MIN_PAST(32, Sender.REPLICA, Proof.UI),
     MIN_STARTS(33, Sender.REPLICA, Proof.CHANNEL),
     RESULTS(34, Sender.REPLICA, Proof.CHANNEL),
-    REQ_CHECKPOINT(35, Sender.REPLICA, Proof.CHANNEL);
+    REQ_CHECKPOINT(35, Sender.REPLICA, Proof.CHANNEL),
+    FETCH_PROOF(36, Sender.CLIENT, Proof.CHANNEL),
+    PROOF_REPLY(37, Sender.REPLICA, Proof.CHANNEL);
 
     /** Who sends a type of message. */
     public enum Sender {

@@ -40,6 +40,10 @@ public interface MessageVisitor<R> {
 
     R visit(ReadReply readReply);
 
+    R visit(FetchProof fetchProof);
+
+    R visit(ProofReply proofReply);
+
     R visit(Stable stable);
 
     R visit(MinPrepare prepare);

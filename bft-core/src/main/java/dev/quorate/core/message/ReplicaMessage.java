@@ -22,6 +22,7 @@ public sealed interface ReplicaMessage extends Message
                 StatePart,
                 Reply,
                 ReadReply,
+                ProofReply,
                 Stable,
                 MinPrepare,
                 MinCommit,

@@ -3,16 +3,44 @@ package dev.quorate.core.message;
 import dev.quorate.core.ClientId;
 import dev.quorate.crypto.Bytes;
 
-/**
- * REQUEST: a client asks for an operation. Signed by the client.
- *
- * @param change whether the operation is for the replicas themselves, and not for their service: a {@link
- *     dev.quorate.core.SignedChange}
- */
-public record Request(RequestId id, Bytes operation, boolean change) implements ClientMessage {
+/** REQUEST: a client asks for an operation. Signed by the client. */
+public record Request(RequestId id, Bytes operation, Kind kind) implements ClientMessage {
+
+    /** Who executes a request, with the codes on the wire. */
+    public enum Kind {
+        /** The service. */
+        OPERATION(0),
+        /** The replicas themselves: the operation is a {@link dev.quorate.core.SignedChange}. */
+        CHANGE(1),
+        /** The replicas themselves: they name a checkpoint that covers all earlier operations, and get there. */
+        CHECKPOINT(2);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        public int code() {
+            return code;
+        }
+
+        /** Throws {@link IllegalArgumentException} if no kind has that code. */
+        public static Kind ofCode(int code) {
+            if (code < 0 || code >= values().length) {
+                throw new IllegalArgumentException("kind " + code);
+            }
+            return values()[code];
+        }
+    }
+
     /** A request for the service. */
     public Request(RequestId id, Bytes operation) {
-        this(id, operation, false);
+        this(id, operation, Kind.OPERATION);
+    }
+
+    public boolean isForService() {
+        return kind == Kind.OPERATION;
     }
 
     @Override

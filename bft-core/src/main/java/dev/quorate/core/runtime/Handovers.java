@@ -8,6 +8,9 @@ import dev.quorate.core.message.MessageType;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -96,6 +99,16 @@ public final class Handovers {
         return renewal != null && !Epoch.isBefore(renewal.epoch, epoch)
                 ? Optional.of(renewal)
                 : Optional.ofNullable(changes.get((int) epoch));
+    }
+
+    /** All frames by the number of their configuration. A renewal precedes the change that follows it. */
+    NavigableMap<Long, List<Bytes>> frames() {
+        NavigableMap<Long, List<Bytes>> frames = new TreeMap<>();
+        for (Map<Integer, Ended> kind : List.of(renewals, changes)) {
+            kind.forEach((number, ended) -> frames.computeIfAbsent(number.longValue(), unknown -> new ArrayList<>())
+                    .add(ended.frame()));
+        }
+        return frames;
     }
 
     /** The configuration in force after an epoch that ended with {@code handover}. */

@@ -13,6 +13,7 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.proof.ProofDraft;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Verified;
@@ -142,6 +143,9 @@ public sealed interface Effect {
 
     /** Check a portion of the map against its digests, and report {@link Event.Scrubbed} or {@link Event.StateDamaged}. */
     record Scrub() implements ForMap {}
+
+    /** Ask the service whether the client may have this proof, read its nodes, and report {@link Event.ProofMade}. */
+    record MakeProof(RequestId fetch, ProofDraft draft) implements ReadsMap {}
 
     /** Start or restart a timer. */
     record StartTimer(TimerId timer, Duration delay) implements Effect {}

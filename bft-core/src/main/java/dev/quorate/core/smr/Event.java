@@ -32,6 +32,7 @@ public sealed interface Event {
      * @param first whether it never ran before, so that there is nothing to remember
      * @param metadata the named entries of the store
      * @param carryover what the replica had learned in the epoch before, if it has been running since
+     * @param handovers for proofs: the frames of the HANDOVERs that ended earlier epochs, by the number of their configuration
      */
     record Recovered(
             NavigableMap<SequenceNumber, StateImage> states,
@@ -39,8 +40,19 @@ public sealed interface Event {
             boolean amnesic,
             boolean first,
             Map<String, Bytes> metadata,
-            Carryover carryover)
+            Carryover carryover,
+            NavigableMap<Long, List<Bytes>> handovers)
             implements Event {
+        public Recovered(
+                NavigableMap<SequenceNumber, StateImage> states,
+                List<Verified<? extends Message>> records,
+                boolean amnesic,
+                boolean first,
+                Map<String, Bytes> metadata,
+                Carryover carryover) {
+            this(states, records, amnesic, first, metadata, carryover, new TreeMap<>());
+        }
+
         public Recovered(
                 NavigableMap<SequenceNumber, StateImage> states,
                 List<Verified<? extends Message>> records,
@@ -62,6 +74,12 @@ public sealed interface Event {
             states = Collections.unmodifiableNavigableMap(new TreeMap<>(states));
             records = List.copyOf(records);
             metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
+            handovers = Collections.unmodifiableNavigableMap(new TreeMap<>(handovers));
+        }
+
+        /** The same with these handovers. */
+        public Recovered with(NavigableMap<Long, List<Bytes>> earlier) {
+            return new Recovered(states, records, amnesic, first, metadata, carryover, earlier);
         }
 
         /** The sequence number of the newest state; 0 if there is none. */
@@ -133,6 +151,9 @@ public sealed interface Event {
      * @param stamp see {@link dev.quorate.core.message.ReadReply}
      */
     record ReadDone(RequestId read, SequenceNumber stamp, Result result) implements Event {}
+
+    /** The answer to {@link Effect.MakeProof}: see {@link dev.quorate.core.message.ProofReply}. */
+    record ProofMade(RequestId fetch, Result result) implements Event {}
 
     /** What the service predicted for {@link Effect.Predict}. */
     record Predicted(SequenceNumber sequenceNumber, View view, Bytes prediction) implements Event {}

@@ -49,6 +49,11 @@ public final class Window {
         return at.plus(Math.floorMod(-at.value(), interval));
     }
 
+    /** The last checkpoint below {@code at}, which is at least 1. */
+    public SequenceNumber checkpointBelow(SequenceNumber at) {
+        return checkpointAtOrAbove(at).plus(-interval);
+    }
+
     /** How many checkpoints a window holds: {@code L/K}. */
     public int checkpoints() {
         return (int) (length / interval);

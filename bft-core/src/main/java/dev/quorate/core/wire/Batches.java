@@ -60,9 +60,9 @@ public final class Batches {
             for (int i = 0; i < count; i++) {
                 Request request = batch.requests().get(i);
                 Bytes payload = MessageCodec.decodeEnvelope(frames.get(i)).payload();
-                // A change is rare, and its payload does not end with the operation.
+                // Only the payload of a request for the service ends with the operation.
                 requests.add(
-                        request.change()
+                        !request.isForService()
                                 ? request
                                 : new Request(
                                         request.id(),

@@ -120,6 +120,8 @@ final class MessageCodec {
                 case REPLY -> reply(envelope.sender(), Wire.Reply.parseFrom(payload));
                 case READ -> read(envelope.sender(), Wire.Read.parseFrom(payload));
                 case READ_REPLY -> readReply(envelope.sender(), Wire.ReadReply.parseFrom(payload));
+                case FETCH_PROOF -> ProofCodec.fetch(envelope.sender(), Wire.FetchProof.parseFrom(payload));
+                case PROOF_REPLY -> ProofCodec.reply(envelope.sender(), Wire.ProofReply.parseFrom(payload));
                 case PRE_PREPARE -> prePrepare(envelope.sender(), Wire.Vote.parseFrom(payload));
                 case PREPARE -> prepare(envelope.sender(), Wire.Vote.parseFrom(payload));
                 case COMMIT -> commit(envelope.sender(), Wire.Vote.parseFrom(payload));
@@ -188,7 +190,7 @@ final class MessageCodec {
         return new Request(
                 new RequestId(new ClientId(sender), number(wire.getSession()), number(wire.getNumber())),
                 part(wire.getOperation()),
-                wire.getChange());
+                Request.Kind.ofCode(wire.getKind()));
     }
 
     private static Reply reply(int sender, Wire.Reply wire) {

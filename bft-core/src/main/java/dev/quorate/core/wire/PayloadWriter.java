@@ -15,6 +15,7 @@ import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
+import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
@@ -32,6 +33,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
@@ -56,7 +58,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .setSession(request.id().session())
                 .setNumber(request.id().number())
                 .setOperation(MessageCodec.share(request.operation()))
-                .setChange(request.change())
+                .setKind(request.kind().code())
                 .build();
     }
 
@@ -81,6 +83,16 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .setSequenceNumber(sequenceNumber.value())
                 .setDigest(MessageCodec.share(digest))
                 .build();
+    }
+
+    @Override
+    public MessageLite visit(FetchProof fetch) {
+        return ProofCodec.write(fetch);
+    }
+
+    @Override
+    public MessageLite visit(ProofReply reply) {
+        return ProofCodec.write(reply);
     }
 
     @Override

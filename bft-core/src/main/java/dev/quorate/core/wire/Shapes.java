@@ -15,10 +15,12 @@ final class Shapes {
     static final WireShape ENVELOPE = new WireShape(BYTES, UINT32, UINT32, UINT64, BYTES, BYTES, BYTES);
     static final WireShape BATCH = new WireShape(UINT64, BYTES, BYTES, REPEATED_BYTES);
 
-    private static final WireShape REQUEST = new WireShape(UINT64, UINT64, BYTES, BOOL);
+    private static final WireShape REQUEST = new WireShape(UINT64, UINT64, BYTES, UINT32);
     private static final WireShape READ = new WireShape(UINT64, UINT64, BYTES);
     private static final WireShape REPLY = new WireShape(UINT64, UINT32, UINT64, UINT64, UINT32, BYTES, BYTES);
     private static final WireShape READ_REPLY = new WireShape(UINT32, UINT64, UINT64, UINT64, UINT32, BYTES, BYTES);
+    private static final WireShape FETCH_PROOF = new WireShape(UINT64, UINT64, BYTES, BYTES, UINT32, UINT64, UINT64);
+    private static final WireShape PROOF_REPLY = new WireShape(UINT32, UINT64, UINT64, UINT32, BYTES);
     static final WireShape VOTE = new WireShape(UINT64, UINT64, BYTES);
     static final WireShape CHECKPOINT = new WireShape(UINT64, BYTES, REPEATED_BYTES, BYTES);
     static final WireShape STREAM_POSITION = new WireShape(UINT64, UINT64, BYTES);
@@ -77,6 +79,8 @@ final class Shapes {
             case READ -> READ;
             case REPLY -> REPLY;
             case READ_REPLY -> READ_REPLY;
+            case FETCH_PROOF -> FETCH_PROOF;
+            case PROOF_REPLY -> PROOF_REPLY;
             case PRE_PREPARE, PREPARE, COMMIT -> VOTE;
             case CHECKPOINT -> CHECKPOINT;
             case STATUS -> STATUS;

@@ -403,8 +403,10 @@ class ClientProtocolTest {
     void aClientListensToAnswersOnly() {
         ClientRules rules = new ClientRules(TestCluster.pbft(4).config());
         for (MessageType type : MessageType.values()) {
-            boolean answer =
-                    type == MessageType.REPLY || type == MessageType.READ_REPLY || type == MessageType.INSPECTION;
+            boolean answer = type == MessageType.REPLY
+                    || type == MessageType.READ_REPLY
+                    || type == MessageType.PROOF_REPLY
+                    || type == MessageType.INSPECTION;
             assertThat(rules.violation(SomeMessage.of(type)).isEmpty())
                     .as("%s", type)
                     .isEqualTo(answer);

@@ -101,6 +101,10 @@ final class ClientSteps {
         return new ClientSteps(4, true, parts).opened();
     }
 
+    TestCluster cluster() {
+        return cluster;
+    }
+
     ClientProtocol client() {
         return client;
     }
@@ -189,7 +193,7 @@ final class ClientSteps {
         return on(new ClientEvent.TimerFired(timer(number)));
     }
 
-    private ClientSteps on(ClientEvent event) {
+    ClientSteps on(ClientEvent event) {
         assertThat(effects).as("what the event before led to").isEmpty();
         effects.addAll(client.handle(event));
         effects.removeIf(effect -> {
@@ -285,6 +289,13 @@ final class ClientSteps {
 
     ClientSteps fails(long ticket, InvocationException.Reason reason) {
         return leadsTo(new ClientEffect.Fail(ticket, reason));
+    }
+
+    /** Takes all that the event led to. */
+    List<ClientEffect> take() {
+        List<ClientEffect> all = List.copyOf(effects);
+        effects.clear();
+        return all;
     }
 
     /** Everything else that the event led to does not matter here. */

@@ -1,6 +1,7 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
@@ -14,6 +15,7 @@ import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
+import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
@@ -32,6 +34,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
@@ -92,6 +95,8 @@ final class SomeMessage {
             case CHECKPOINT -> new Checkpoint(REPLICA, ONE, DIGEST);
             case STATUS -> new Status(REPLICA, View.ZERO, false, ONE, ONE);
             case INSPECT -> new Inspect(CLIENT, 1);
+            case FETCH_PROOF -> new FetchProof(ID, ProofQuery.key(Bytes.EMPTY), ONE, 0);
+            case PROOF_REPLY -> new ProofReply(REPLICA, ID, Result.ok(Bytes.EMPTY));
             case INSPECTION -> new Inspection(REPLICA, 1, status());
             case REJOIN -> new Rejoin(REPLICA, 1, 0, Bytes.wrap(new byte[Rejoin.NONCE_BYTES]), Bytes.EMPTY);
             case REQ_VIEW_CHANGE -> new ReqViewChange(REPLICA, View.ZERO);

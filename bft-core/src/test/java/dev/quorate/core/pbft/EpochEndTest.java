@@ -50,7 +50,8 @@ class EpochEndTest {
     private Verified<Request> change(long number) {
         SignedChange signed =
                 SignedChange.of(keys.config(), next, List.of(keys.replica(0), keys.replica(1), keys.replica(2)));
-        return keys.clientSealer(0).seal(new Request(new RequestId(new ClientId(0), 1, number), signed.encode(), true));
+        return keys.clientSealer(0)
+                .seal(new Request(new RequestId(new ClientId(0), 1, number), signed.encode(), Request.Kind.CHANGE));
     }
 
     private Steps order(long at, Batch batch) {

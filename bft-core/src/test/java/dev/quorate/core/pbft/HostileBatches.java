@@ -82,15 +82,16 @@ final class HostileBatches {
         return switch (random.nextInt(mayEndEpoch ? 8 : 4)) {
             case 0 ->
                 requests(IntStream.rangeClosed(0, random.nextInt(4))
-                        .mapToObj(i -> request(bytes(random.nextInt(20)), false))
+                        .mapToObj(i -> request(
+                                bytes(random.nextInt(20)), i == 1 ? Request.Kind.CHECKPOINT : Request.Kind.OPERATION))
                         .toList());
-            case 1 -> requests(List.of(request(damaged(signed(configuration()).encode()), true)));
+            case 1 -> requests(List.of(request(damaged(signed(configuration()).encode()), Request.Kind.CHANGE)));
             case 2, 3 -> checkpoints.isEmpty() ? Batches.nullBatch() : certificate();
             case 4 -> rejoin();
             default ->
                 requests(List.of(
-                        request(bytes(1), false),
-                        request(signed(configuration()).encode(), true)));
+                        request(bytes(1), Request.Kind.OPERATION),
+                        request(signed(configuration()).encode(), Request.Kind.CHANGE)));
         };
     }
 
@@ -103,12 +104,12 @@ final class HostileBatches {
         return new Batch(Optional.empty(), List.of(), batch.values(), batch.encoded(), batch.digest());
     }
 
-    private Verified<Request> request(Bytes operation, boolean change) {
+    private Verified<Request> request(Bytes operation, Request.Kind kind) {
         int client = random.nextInt(config.clients().size());
         long number = random.nextInt(8) == 0 ? Math.max(1, edge()) : 1 + random.nextInt(8) / 7;
         long session = random.nextInt(4) == 0 ? Math.max(1, edge()) : 1 + random.nextInt(1000);
         return keys.clientSealer(client)
-                .seal(new Request(new RequestId(new ClientId(client), session, number), operation, change));
+                .seal(new Request(new RequestId(new ClientId(client), session, number), operation, kind));
     }
 
     private SignedChange signed(Bytes configuration) {

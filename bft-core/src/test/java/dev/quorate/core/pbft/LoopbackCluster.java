@@ -239,15 +239,20 @@ public final class LoopbackCluster {
 
     /** The client's next request reaches these replicas. It is in the newest epoch that one of them is in. */
     public void request(int client, String operation, int... to) {
-        request(client, Steps.bytes(operation), false, to);
+        request(client, Steps.bytes(operation), Request.Kind.OPERATION, to);
     }
 
     /** The client's next request is a change of the configuration, which some replicas have signed as administrators. */
     public void change(int client, SignedChange change, int... to) {
-        request(client, change.encode(), true, to);
+        request(client, change.encode(), Request.Kind.CHANGE, to);
     }
 
-    private void request(int client, Bytes operation, boolean change, int... to) {
+    /** A client asks for a checkpoint, as it does for a proof. */
+    public void requestCheckpoint(int client, int... to) {
+        request(client, Bytes.EMPTY, Request.Kind.CHECKPOINT, to);
+    }
+
+    private void request(int client, Bytes operation, Request.Kind kind, int... to) {
         ClientId id = new ClientId(client);
         long number = numbers.merge(id, 1L, Long::sum);
         ClusterConfig newest = IntStream.of(to)
@@ -256,7 +261,7 @@ public final class LoopbackCluster {
                         Epoch.isBefore(one.epoch().code(), other.epoch().code()) ? other : one)
                 .orElseThrow();
         Verified<Request> request =
-                keys.in(newest).clientSealer(client).seal(new Request(new RequestId(id, 1, number), operation, change));
+                keys.in(newest).clientSealer(client).seal(new Request(new RequestId(id, 1, number), operation, kind));
         for (int replica : to) {
             if (!cutOff.contains(replica) && epoch(replica).equals(newest.epoch())) {
                 replicas.get(replica).handle(new Event.Received(request));

@@ -81,6 +81,12 @@ public final class Prover {
         return endWith(text(change.next().toYaml()));
     }
 
+    /** Ends the epoch with a change that keeps the members. */
+    public Prover retune() {
+        return endWith(text(
+                ClusterChange.of(config()).limit(Limit.PIPELINE_DEPTH, 3).next().toYaml()));
+    }
+
     Prover endWith(Bytes configuration) {
         handovers.add(handover(configuration, quorum()));
         cluster = cluster.in(config().followedBy(configuration, at(), root(map.root())));

@@ -272,7 +272,8 @@ class BatchValidationTest {
     void aSealedProposalHoldsTheSameRequests() {
         Verified<Request> change = WireFixture.CLUSTER
                 .clientSealer(1)
-                .seal(new Request(new RequestId(new ClientId(1), 1, 2), WireFixture.text("a change"), true));
+                .seal(new Request(
+                        new RequestId(new ClientId(1), 1, 2), WireFixture.text("a change"), Request.Kind.CHANGE));
 
         Batch sealed =
                 seal(proposal(0, 4, 9, batch(good, change))).message().batch().orElseThrow();

@@ -7,6 +7,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
@@ -26,6 +27,7 @@ import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
+import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
@@ -45,6 +47,7 @@ import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.PreparedCertificate;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
@@ -136,6 +139,9 @@ final class WireFixture {
                 new Read(REQUEST_ID, text("operation")),
                 new ReadReply(
                         replica(1), REQUEST_ID, new SequenceNumber(300), Answer.byDigest(Result.ok(text("value")))),
+                new FetchProof(
+                        REQUEST_ID, new ProofQuery(text("a"), Optional.of(text("b")), 100), new SequenceNumber(256), 2),
+                new ProofReply(replica(1), REQUEST_ID, Result.ok(text("proof"))),
                 new Stable(replica(2), viewChange(2, 5).stable()),
                 minPrepare(batch(request(0, 1, "a"))),
                 new MinCommit(

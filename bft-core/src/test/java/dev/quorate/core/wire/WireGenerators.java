@@ -1,6 +1,7 @@
 package dev.quorate.core.wire;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
@@ -13,6 +14,7 @@ import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
+import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
@@ -21,6 +23,7 @@ import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
@@ -110,6 +113,15 @@ final class WireGenerators {
             case READ_REPLY ->
                 Combinators.combine(replicas(), requestIds(), sequenceNumbers(), answers())
                         .as(ReadReply::new);
+            case FETCH_PROOF ->
+                Combinators.combine(
+                                requestIds(),
+                                queries(),
+                                sequenceNumbers(),
+                                Arbitraries.longs().between(0, Integer.MAX_VALUE))
+                        .as(FetchProof::new);
+            case PROOF_REPLY ->
+                Combinators.combine(replicas(), requestIds(), results()).as(ProofReply::new);
             case REJOIN ->
                 Combinators.combine(replicas(), Arbitraries.longs().between(1, 1L << 60), digests())
                         .as((replica, incarnation, nonce) -> new Rejoin(
@@ -134,6 +146,13 @@ final class WireGenerators {
     static Arbitrary<Request> requests() {
         return Combinators.combine(requestIds(), bytes(WireFixture.MAX_OPERATION))
                 .as(Request::new);
+    }
+
+    private static Arbitrary<ProofQuery> queries() {
+        Arbitrary<Bytes> bounds = bytes(ProofQuery.MAX_BOUND_BYTES);
+        return Combinators.combine(bounds, bounds, Arbitraries.integers().greaterOrEqual(1))
+                .as((from, to, limit) ->
+                        new ProofQuery(from, Optional.of(to).filter(end -> end.compareTo(from) > 0), limit));
     }
 
     private static Arbitrary<Reply> replies() {

@@ -48,6 +48,8 @@ class WireShapeTest {
                     case READ -> Wire.Read.getDescriptor();
                     case READ_REPLY -> Wire.ReadReply.getDescriptor();
                     case INSPECT -> Wire.Inspect.getDescriptor();
+                    case FETCH_PROOF -> Wire.FetchProof.getDescriptor();
+                    case PROOF_REPLY -> Wire.ProofReply.getDescriptor();
                     case INSPECTION -> Wire.Inspection.getDescriptor();
                     case REJOIN -> Wire.Rejoin.getDescriptor();
                     case REQ_VIEW_CHANGE -> Wire.ReqViewChange.getDescriptor();

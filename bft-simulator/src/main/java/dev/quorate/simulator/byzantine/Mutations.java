@@ -27,6 +27,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Reply;
@@ -125,6 +126,8 @@ final class Mutations {
             return random.chance(0.5)
                     ? new ReadReply(sender, r.read(), near(r.stamp(), random), r.answer())
                     : new ReadReply(sender, r.read(), r.stamp(), Answer.whole(wrong(r.answer(), random)));
+        } else if (message instanceof ProofReply p) {
+            return new ProofReply(sender, p.fetch(), wrong(p.result(), random));
         } else if (message instanceof MinPrepare p) {
             return switch (random.below(3)) {
                 case 0 ->
@@ -208,6 +211,8 @@ final class Mutations {
             return new Reply(sender, r.view(), r.request(), r.answer());
         } else if (message instanceof ReadReply r) {
             return new ReadReply(sender, r.read(), r.stamp(), r.answer());
+        } else if (message instanceof ProofReply p) {
+            return new ProofReply(sender, p.fetch(), p.result());
         } else if (message instanceof Stable s) {
             return new Stable(sender, s.certificate());
         } else if (message instanceof MinPrepare p) {

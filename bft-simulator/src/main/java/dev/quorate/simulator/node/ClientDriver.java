@@ -10,6 +10,7 @@ import dev.quorate.core.client.ClientTimer;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -125,7 +126,7 @@ public final class ClientDriver {
      */
     public void change(long ticket, Bytes change) {
         changes.add(ticket);
-        handle(new ClientEvent.Invoke(ticket, change, true));
+        handle(new ClientEvent.Invoke(ticket, change, Request.Kind.CHANGE));
     }
 
     /** The configuration that the client knows. */
@@ -145,6 +146,7 @@ public final class ClientDriver {
         switch (message.message().type()) {
             case REPLY -> receive(message.as(Reply.class));
             case READ_REPLY -> handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
+            case PROOF_REPLY -> handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
             case HANDOVER -> follow(message.as(Handover.class));
             default -> {} // An INSPECTION is none of the protocol's business.
         }
@@ -253,7 +255,7 @@ public final class ClientDriver {
     private void submitted(Verified<? extends ClientMessage> sent) {
         if (sent.message() instanceof Request message && !message.id().isQuestion() && isNew(message.id())) {
             lastSubmitted = Optional.of(message.id());
-            if (message.change()) {
+            if (!message.isForService()) {
                 world.changes().add(message.id());
             } else {
                 world.show(new Observation.Submitted(world.now(), message.id(), message.operation()));

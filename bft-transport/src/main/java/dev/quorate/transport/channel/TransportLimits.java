@@ -3,6 +3,8 @@ package dev.quorate.transport.channel;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.StateProof;
 import java.time.Duration;
 
 /**
@@ -82,9 +84,11 @@ public record TransportLimits(
         int largest = cluster.maxMessageBytes();
         int ordinary = limits.maxBatchMessageBytes();
         int piece = limits.get(Limit.MAX_FRAME_BYTES);
-        int request = limits.get(Limit.MAX_OPERATION_BYTES) + SMALL_FRAME_BYTES;
-        // A client is told how an epoch ended, too.
-        int reply = Math.max(limits.get(Limit.MAX_RESULT_BYTES), cluster.sizes().handover()) + SMALL_FRAME_BYTES;
+        int request =
+                Math.max(limits.get(Limit.MAX_OPERATION_BYTES), 2 * ProofQuery.MAX_BOUND_BYTES) + SMALL_FRAME_BYTES;
+        // A client gets proofs and HANDOVERs, too.
+        int other = Math.max(StateProof.MAX_BYTES, cluster.sizes().handover());
+        int reply = Math.max(limits.get(Limit.MAX_RESULT_BYTES), other) + SMALL_FRAME_BYTES;
         // Twice what one session may have outstanding: a request, and its retransmission.
         int frames = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
         // All of them, however large: the client holds them anyway, and what is dropped waits for its retransmission.

@@ -7,6 +7,7 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -19,6 +20,7 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -119,7 +121,7 @@ final class ClientDriver {
             }
         });
         changes.add(change, inForce);
-        start(accepted, ticket -> handleNext(new ClientEvent.Invoke(ticket, change.encode(), true)));
+        start(accepted, ticket -> handleNext(new ClientEvent.Invoke(ticket, change.encode(), Request.Kind.CHANGE)));
         guard(this::askForEpoch);
     }
 
@@ -181,6 +183,10 @@ final class ClientDriver {
 
     void read(Bytes operation, CompletableFuture<byte[]> result) {
         start(result, ticket -> handleNext(new ClientEvent.Read(ticket, operation)));
+    }
+
+    void prove(ProofQuery query, Optional<ClusterConfig> checker, CompletableFuture<byte[]> encoded) {
+        start(encoded, ticket -> handleNext(new ClientEvent.Prove(ticket, query, checker)));
     }
 
     /** Handles an event after all earlier invocations. */
@@ -321,6 +327,8 @@ final class ClientDriver {
             handle(new ClientEvent.ReplyReceived(message.as(Reply.class)));
         } else if (message.message() instanceof ReadReply) {
             handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
+        } else if (message.message() instanceof ProofReply) {
+            handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
         } else if (message.message() instanceof Handover handover) {
             guard(() -> follow(handover));
         } else if (message.message() instanceof Inspection inspection) {

@@ -4,12 +4,15 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Identity;
+import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.StateProof;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.Peer;
@@ -29,6 +32,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -151,6 +156,43 @@ public final class ClientRuntime implements BftClient {
             result.completeExceptionally(Failures.of(Reason.CLOSED));
         }
         return result;
+    }
+
+    @Override
+    public CompletableFuture<StateProof> prove(ProofQuery query) {
+        return prove(query, Optional.empty());
+    }
+
+    @Override
+    public CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
+        if (!checker.clusterId().equals(cluster().clusterId())) {
+            throw new IllegalArgumentException("the checker's configuration is that of another cluster");
+        }
+        return prove(query, Optional.of(checker));
+    }
+
+    private CompletableFuture<StateProof> prove(ProofQuery query, Optional<ClusterConfig> checker) {
+        Objects.requireNonNull(query, "query");
+        CompletableFuture<byte[]> encoded = new CompletableFuture<>();
+        CompletableFuture<StateProof> proof = new CompletableFuture<>();
+        CompletableFuture<byte[]> unused = encoded.whenComplete((bytes, failure) -> complete(proof, bytes, failure));
+        if (!run(() -> driver.prove(query, checker, encoded))) {
+            proof.completeExceptionally(Failures.of(Reason.CLOSED));
+        }
+        return proof;
+    }
+
+    /** Passes a failure on as it is, without a {@code CompletionException} around it. */
+    private static void complete(CompletableFuture<StateProof> proof, byte[] encoded, Throwable failure) {
+        try {
+            if (failure == null) {
+                proof.complete(StateProof.decode(Bytes.wrap(encoded)));
+            } else {
+                proof.completeExceptionally(failure);
+            }
+        } catch (InvalidProofException e) {
+            proof.completeExceptionally(new IllegalStateException("a verified proof cannot be decoded", e));
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.wire.MessageValidator;
@@ -182,6 +183,7 @@ final class InboundQueue implements Receiver {
 
     private boolean isForReplicas(Message message) {
         return !(message instanceof Reply
+                || message instanceof ProofReply
                 || message instanceof Inspection
                 || (message instanceof Inspect && fromReplica));
     }

@@ -72,6 +72,7 @@ public final class Execution {
     private final Effects effects;
     private final History history;
     private final UnstableResults unstable;
+    private final CheckpointRequests checkpointRequests;
 
     private final Deque<InService> inService = new ArrayDeque<>();
     /** How many requests of the first batch in the queue have their results. */
@@ -110,11 +111,18 @@ public final class Execution {
         this.effects = effects;
         this.history = new History(limits.get(Limit.HISTORY_BYTES));
         this.unstable = new UnstableResults(limits);
+        this.checkpointRequests =
+                new CheckpointRequests(window, epochEnd.begin().sequenceNumber());
     }
 
     /** What was executed last. */
     History history() {
         return history;
+    }
+
+    /** The checkpoints that clients have asked for. */
+    public CheckpointRequests checkpointRequests() {
+        return checkpointRequests;
     }
 
     /** The last sequence number that was given to the service. */
@@ -175,10 +183,10 @@ public final class Execution {
             RequestId id = request.id();
             switch (sessions.schedule(id, at)) {
                 case EXECUTE -> {
-                    if (request.change()) {
-                        answered.put(
-                                requests.size(), epochEnd.execute(request.operation(), protocolState.earliestEnd(at)));
+                    if (!request.isForService()) {
+                        answered.put(requests.size(), answer(request, at));
                     } else {
+                        checkpointRequests.onOperation(at);
                         operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size()));
                     }
                     requests.add(id);
@@ -203,6 +211,13 @@ public final class Execution {
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
         effects.add(new Effect.Execute(at, operations));
+    }
+
+    /** Executes a request that is for the replica itself. */
+    private Result answer(Request request, SequenceNumber at) {
+        return request.kind() == Request.Kind.CHANGE
+                ? epochEnd.execute(request.operation(), protocolState.earliestEnd(at))
+                : checkpointRequests.execute(at);
     }
 
     private void execute(ReplicaMessage ordered, SequenceNumber at) {
@@ -314,6 +329,7 @@ public final class Execution {
         scheduled = at;
         executed = at;
         history.startOver();
+        checkpointRequests.onInstalled();
         unstable.startOver();
         restore(at, Bookkeeping.restore(image, sessions));
         if (epochEnd.beganAt(at)) {

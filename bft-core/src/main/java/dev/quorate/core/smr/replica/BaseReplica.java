@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
@@ -138,6 +139,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         if (parts.checkpoints.hasDiverged()) {
             parts.replayCheck.onDiverged();
         }
+        parts.filling.beginIfWanted();
         proposer().proposeIfIdle();
         parts.orderlyStop.reportIfReady();
         departure.leaveIfDue();
@@ -151,6 +153,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.effects.report(new Notice.FellBehind(parts.execution.executed(), parts.window.low()));
         }
         keepProof();
+        parts.proofSource.serve();
         mustDiscard = true;
         if (mayDiscard()) {
             discard();
@@ -171,6 +174,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.onExecuted(executed);
         } else if (event instanceof Event.SnapshotTaken snapshot) {
             parts.checkpoints.complete(snapshot);
+            parts.proofSource.serve();
         } else if (event instanceof Event.StateInstalled) {
             boolean mended = parts.stateTransfer.onInstalled();
             proposer().continueAfter(proposed());
@@ -189,6 +193,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.synchronizer.onDisconnected(disconnected.peer());
         } else if (event instanceof Event.ReadDone read) {
             parts.fastReads.onDone(read);
+        } else if (event instanceof Event.ProofMade made) {
+            parts.proofSource.onMade(made);
         } else if (event instanceof Event.Kept kept) {
             onKept(kept.ticket());
         } else if (event instanceof Event.UsigRenewed renewed) {
@@ -241,6 +247,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
             case HANDOVER -> departure.onHandover(received.as(Handover.class));
             case REJOIN -> parts.rejoins.onRejoin(received.as(Rejoin.class));
             case READ -> parts.fastReads.onRead(received.as(Read.class));
+            case FETCH_PROOF -> parts.proofSource.onFetch(received.as(FetchProof.class));
             default -> receive(received);
         }
     }
@@ -248,6 +255,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
     /** Resumes from the store after a restart. */
     private void recover(Event.Recovered memory) {
         parts.inherit(memory.carryover());
+        parts.proofSource.recall(memory.handovers());
         // A replica that has lost its memory cannot tell whether its own states were right.
         if (!memory.amnesic()) {
             memory.states().forEach(parts.execution::recall);
@@ -347,6 +355,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         tick();
         parts.checkpoints.onTick();
         parts.stateSource.onTick();
+        parts.proofSource.onTick();
         parts.stateTransfer.onTick();
         parts.mapUpkeep.onTick();
         parts.backlog.onTick(isLeftBehind());

@@ -10,7 +10,7 @@ import dev.quorate.core.smr.execution.ReplayCheck;
 
 /**
  * Lets a replica stop with nothing to replay, so that it can start again with another version of its service. It asks the primary
- * for null batches up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
+ * to {@linkplain Filling fill} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
  * then {@link ReplayCheck} guards the replay.
  *
  * <p>Budget: a primary does this once in an idle status interval, however often a faulty replica asks.
@@ -20,9 +20,6 @@ final class OrderlyStop {
 
     /** The position that the checkpoint has to cover; null unless this replica waits to stop. */
     private SequenceNumber last;
-
-    /** The checkpoint up to which this replica, as the primary, proposes null batches. */
-    private SequenceNumber fillUpTo = SequenceNumber.ZERO;
 
     private long ticksToNextFill;
 
@@ -73,19 +70,14 @@ final class OrderlyStop {
 
     void onRequest(ReqCheckpoint request) {
         SequenceNumber at = request.sequenceNumber();
-        if (!parts.isPrimary() || ticksToNextFill > 0 || !parts.window.contains(at) || !at.isAfter(fillUpTo)) {
+        if (!parts.isPrimary() || ticksToNextFill > 0 || !parts.window.contains(at) || parts.filling.covers(at)) {
             return;
         }
         // Never beyond the checkpoint after what is under way, whatever position a faulty replica names.
         SequenceNumber underWay = parts.execution.scheduled().plus(parts.limits.get(Limit.PIPELINE_DEPTH));
         if (!at.isAfter(underWay)) {
-            fillUpTo = parts.window.checkpointAtOrAbove(at);
+            parts.filling.begin(at);
             ticksToNextFill = Retransmission.idleTicks(parts);
         }
-    }
-
-    /** Whether the primary has to propose something after {@code proposed}. */
-    boolean needsMoreThan(SequenceNumber proposed) {
-        return fillUpTo.isAfter(proposed);
     }
 }

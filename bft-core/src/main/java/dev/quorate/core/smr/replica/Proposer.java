@@ -107,11 +107,10 @@ public final class Proposer {
             lastRejoin = rejoin;
             propose(Batches.of(rejoin.get()));
         }
-        // On the way to the epoch's end or to a last checkpoint, requests take the positions that null batches would
-        // get.
+        // On the way to the epoch's end or to a checkpoint, requests take the positions that null batches would get.
         boolean ends =
                 parts.epochEnd.needsMoreThan(lastProposed) && (!hasFilled || !parts.epochEnd.isFarFrom(lastProposed));
-        boolean hurries = ends || parts.orderlyStop.needsMoreThan(lastProposed);
+        boolean hurries = ends || parts.filling.needsMoreThan(lastProposed);
         while (asked == null && parts.pool.hasReady() && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
             if (!hasRoom()) {
                 propose(Batches.nullBatch());
@@ -131,7 +130,7 @@ public final class Proposer {
             hasFilled = true;
             propose(Batches.nullBatch());
         }
-        while (asked == null && parts.orderlyStop.needsMoreThan(lastProposed) && mayFill()) {
+        while (asked == null && parts.filling.needsMoreThan(lastProposed) && mayFill()) {
             propose(Batches.nullBatch());
         }
     }

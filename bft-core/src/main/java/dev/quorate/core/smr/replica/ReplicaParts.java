@@ -16,6 +16,7 @@ import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.checkpoint.MapUpkeep;
+import dev.quorate.core.smr.checkpoint.ProofSource;
 import dev.quorate.core.smr.checkpoint.StateSource;
 import dev.quorate.core.smr.checkpoint.StateTransfer;
 import dev.quorate.core.smr.execution.Backlog;
@@ -61,6 +62,8 @@ public final class ReplicaParts {
     public final StateTransfer stateTransfer;
     public final StateSource stateSource;
     public final FastReads fastReads;
+    final ProofSource proofSource;
+    final Filling filling;
     final MapUpkeep mapUpkeep;
     final ReplayCheck replayCheck;
     final OrderlyStop orderlyStop = new OrderlyStop(this);
@@ -121,6 +124,8 @@ public final class ReplicaParts {
         stateSource = new StateSource(self, sealer, checkpoints.states(), effects);
         mapUpkeep = new MapUpkeep(checkpoints, stateTransfer, effects);
         fastReads = new FastReads(config, replies, execution, effects, this::mode);
+        proofSource = new ProofSource(config, self, sealer, checkpoints, effects);
+        filling = new Filling(limits, window, execution);
         replayCheck = new ReplayCheck(self, sealer, window, effects);
         judge = new PrimaryJudge(self, quorums, limits, synchronizer, window, pool);
     }
@@ -256,11 +261,12 @@ public final class ReplicaParts {
         }
         replies.onTick();
         rejoins.onTick();
+        filling.onTick();
         judge.judge(new PrimaryJudge.Progress(
                 execution.scheduled(),
                 execution.requestsScheduled(),
                 isIdle(),
-                epochEnd.at(),
+                epochEnd.at().isAfter(window.low()) ? epochEnd.at() : filling.overdue(),
                 rejoins.oldestWaiting(),
                 lacksFirstState()));
     }

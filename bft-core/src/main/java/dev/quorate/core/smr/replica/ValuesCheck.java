@@ -128,9 +128,9 @@ public final class ValuesCheck {
         askedBytes -= asked.isEmpty() ? 0 : asked.remove();
     }
 
-    /** What a service has to know to predict: changes of the configuration are not for it. */
+    /** What a service has to know to predict: some requests are not for it. */
     static List<Operation> forService(SequenceNumber at, Stream<Request> requests) {
-        return requests.filter(request -> !request.change())
+        return requests.filter(Request::isForService)
                 .map(request -> new Operation(request.client(), at, request.operation()))
                 .toList();
     }

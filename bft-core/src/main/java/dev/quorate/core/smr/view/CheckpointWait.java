@@ -3,8 +3,8 @@ package dev.quorate.core.smr.view;
 import dev.quorate.core.SequenceNumber;
 
 /**
- * Measures how long the primary has kept a rejoining replica waiting for a stable checkpoint. A primary with nothing
- * else to order must propose null batches, or the replica would wait for ever.
+ * Measures how long the primary has kept a replica or a client waiting for a stable checkpoint. A primary with nothing
+ * else to order must propose null batches, or they would wait for ever.
  */
 final class CheckpointWait {
     private SequenceNumber stable = SequenceNumber.ZERO;

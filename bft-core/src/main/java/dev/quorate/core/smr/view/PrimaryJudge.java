@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Judges the primary once in each status interval, and tells the {@link Synchronizer}. A primary is suspected if a request, a
- * REJOIN or the end of the epoch waits too long, or if it {@linkplain PrimaryPace orders slowly}.
+ * REJOIN, the end of the epoch or the checkpoint for a proof waits too long, or if it {@linkplain PrimaryPace orders slowly}.
  */
 public final class PrimaryJudge {
     /** At the end of the window, requests wait longer by this factor before the primary is blamed. */
@@ -24,7 +24,7 @@ public final class PrimaryJudge {
      * @param scheduled the last position that it has given to its service
      * @param requests how many requests it has given to its service
      * @param isIdle whether its service has nothing to do, although the window is not used up
-     * @param epochEnd the position at which the epoch ends; 0 if that is not decided
+     * @param awaited the checkpoint up to which the primary has to fill, such as the end of the epoch; 0 if there is none
      * @param rejoinTicks the longest wait of any REJOIN
      * @param lacksFirstState whether it still has to get the state with which the epoch begins
      */
@@ -32,7 +32,7 @@ public final class PrimaryJudge {
             SequenceNumber scheduled,
             long requests,
             boolean isIdle,
-            SequenceNumber epochEnd,
+            SequenceNumber awaited,
             long rejoinTicks,
             boolean lacksFirstState) {}
 
@@ -102,9 +102,9 @@ public final class PrimaryJudge {
 
     /** Judges the primary after {@link #countInterval}. */
     public void judge(Progress progress) {
-        boolean isEnding = progress.epochEnd().isAfter(window.low());
+        boolean isAwaited = progress.awaited().isAfter(window.low());
         long forCheckpoint =
-                checkpointWait.onTick(isEnding, window.low(), blames && progress.isIdle(), progress.scheduled());
+                checkpointWait.onTick(isAwaited, window.low(), blames && progress.isIdle(), progress.scheduled());
         long longest = Math.max(forCheckpoint, Math.max(pool.oldestWaiting(), progress.rejoinTicks()));
         synchronizer.onTick(blames ? longest : 0);
         if (isPrimary() && progress.lacksFirstState()) {

@@ -98,8 +98,8 @@ class ExecutionTest extends TestParts {
 
     @Test
     void theAnswerToAChangeTakesItsPlaceAmongResultsThatComeInPortions() {
-        Verified<Request> change =
-                keys.clientSealer(1).seal(new Request(new RequestId(new ClientId(1), 1, 1), Bytes.EMPTY, true));
+        Verified<Request> change = keys.clientSealer(1)
+                .seal(new Request(new RequestId(new ClientId(1), 1, 1), Bytes.EMPTY, Request.Kind.CHANGE));
         schedule(batchOf(request(0, 1, 1), request(0, 1, 2), change, request(0, 1, 3)));
         Event.Executed portion = new Event.Executed(seq(1), List.of(OK));
 

@@ -15,6 +15,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
@@ -80,7 +81,7 @@ public final class Grammar {
         }
         return switch (type) {
             case REQUEST -> request();
-            case READ, INSPECT, INSPECTION -> choices.pick(parts.known(type, Message.class));
+            case READ, FETCH_PROOF, INSPECT, INSPECTION -> choices.pick(parts.known(type, Message.class));
             case MIN_PAST -> minBft.past();
             default -> parts.seal(message(type));
         };
@@ -116,7 +117,8 @@ public final class Grammar {
             case STATE_PART -> statePart();
             case REPLY -> reply();
             case READ_REPLY -> readReply();
-            case REQUEST, READ, INSPECT, INSPECTION, MIN_PAST ->
+            case PROOF_REPLY -> proofReply();
+            case REQUEST, READ, FETCH_PROOF, INSPECT, INSPECTION, MIN_PAST ->
                 throw new IllegalArgumentException(type + " is passed on, not sealed");
         };
     }
@@ -167,7 +169,7 @@ public final class Grammar {
     /** What may follow this epoch: known changes, and the renewal for each known REJOIN and for the liar's own. */
     private Stream<Bytes> configurations() {
         Stream<Bytes> changes = parts.said(MessageType.REQUEST, Request.class)
-                .filter(Request::change)
+                .filter(request -> request.kind() == Request.Kind.CHANGE)
                 .flatMap(Grammar::configurationIn);
         Stream<Bytes> renewals = Stream.concat(
                         parts.said(MessageType.REJOIN, Rejoin.class), Stream.of(proposals.rejoin(parts.self)))
@@ -241,6 +243,17 @@ public final class Grammar {
                         .distinct()
                         .toList());
         return new ReadReply(parts.sender(), read, stamp, answer(given.stream().map(ReadReply::answer)));
+    }
+
+    /** Answers a known request with a proof that was made for any other, with a refusal, or with something else. */
+    private ProofReply proofReply() {
+        RequestId request = choices.pick(proposals.requests()).message().id();
+        Stream<Result> given =
+                parts.said(MessageType.PROOF_REPLY, ProofReply.class).map(ProofReply::result);
+        Result result = choices.pick(Stream.concat(given, Stream.of(Result.ok(LIE), Result.refused(LIE)))
+                .distinct()
+                .toList());
+        return new ProofReply(parts.sender(), request, result);
     }
 
     /** What another replica has answered, or something that none has. */

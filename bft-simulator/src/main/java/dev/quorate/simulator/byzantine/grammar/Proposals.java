@@ -153,7 +153,7 @@ final class Proposals {
             case 0 -> requests();
             case 1 -> List.of(request, request);
             case 2 -> List.of(parts.forge(new Request(content.id(), NONCE)));
-            case 3 -> List.of(request, parts.forge(new Request(content.id(), NONCE, true)));
+            case 3 -> List.of(request, parts.forge(new Request(content.id(), NONCE, Request.Kind.CHANGE)));
             case 4 -> List.of(choices.pick(parts.known(MessageType.REQUEST, Request.class)));
             default -> List.of(choices.pick(parts.old(MessageType.REQUEST, Request.class)));
         };

@@ -55,14 +55,14 @@ final class Facts {
         submitted.put(request, operation);
     }
 
-    /** Whether a request is in the name of a correct client that has not sent it. Questions and changes are not recorded. */
+    /** Whether a request is in the name of a correct client that has not sent it. Only those for the service are recorded. */
     boolean isForged(Request request) {
         Bytes operation = submitted.get(request.id());
         if (operation != null) {
-            return request.change() || !operation.equals(request.operation());
+            return !request.isForService() || !operation.equals(request.operation());
         }
         return correctClients.contains(request.client())
-                && !request.change()
+                && request.isForService()
                 && !request.id().isQuestion();
     }
 

@@ -1,0 +1,264 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ProvenEntries;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateProof;
+import dev.quorate.core.message.FetchProof;
+import dev.quorate.core.message.ProofReply;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * The proofs that a client waits for. Each begins as an ordered request, whose result names a checkpoint. Then the client asks one
+ * replica after the other for a proof at that checkpoint or a later one, until it has verified an answer.
+ *
+ * <p>The end of a round through all replicas settles what one answer cannot. A refusal counts if {@code f+1} replicas give it. A
+ * proof that lacks old handovers counts if no replica has more of them: a new member has none from before its time.
+ *
+ * <p>Bound: {@code W_c} proofs, each with one earlier proof and one refusal of each replica.
+ */
+final class PendingProofs {
+
+    private static final class Fetch {
+        private final long invocation;
+        private final ClientEvent.Prove wish;
+
+        /** Null until the checkpoint is known. */
+        private FetchProof message;
+
+        /** The replicas in the order in which they are asked. */
+        private List<ReplicaId> order = List.of();
+
+        /** Those that were asked in this round. */
+        private final Set<ReplicaId> asked = new TreeSet<>();
+
+        /** Those whose answer would be looked at, even if it is late. */
+        private final Set<ReplicaId> unanswered = new TreeSet<>();
+
+        /** The replica that has the turn; null between two rounds. */
+        private ReplicaId current;
+
+        private final Map<ReplicaId, Result> refusals = new TreeMap<>();
+
+        /** Of the valid proofs so far, the one whose handovers reach back furthest; null if there is none. */
+        private StateProof best;
+
+        private Fetch(long invocation, ClientEvent.Prove wish) {
+            this.invocation = invocation;
+            this.wish = wish;
+        }
+    }
+
+    /** By invocation. */
+    private final Map<Long, Fetch> open = new TreeMap<>();
+
+    private final Set<ReplicaId> disconnected;
+    private ClusterConfig config;
+    private Sealer sealer;
+
+    /** @param disconnected the replicas to which the channel broke; kept up to date by the caller */
+    PendingProofs(Set<ReplicaId> disconnected) {
+        this.disconnected = disconnected;
+    }
+
+    void configure(ClusterConfig inForce, Sealer by) {
+        config = inForce;
+        sealer = by;
+    }
+
+    boolean mayAdd() {
+        return open.size() < config.limits().get(Limit.REQUESTS_PER_SESSION);
+    }
+
+    /** The request for a checkpoint is about to be ordered. */
+    void add(long invocation, ClientEvent.Prove wish) {
+        open.put(invocation, new Fetch(invocation, wish));
+    }
+
+    /**
+     * The request of an invocation has its result. Returns whether the invocation goes on as the fetch of a proof.
+     *
+     * @param replied the replicas that have answered the request: they are up, and asked first
+     */
+    boolean onResult(long invocation, RequestId id, Result result, Set<ReplicaId> replied, List<ClientEffect> effects) {
+        Fetch fetch = open.get(invocation);
+        if (fetch == null || result.outcome() != Result.Outcome.OK) {
+            open.remove(invocation);
+            return false;
+        }
+        SequenceNumber checkpoint =
+                new SequenceNumber(result.value().unsafeBuffer().getLong());
+        long since =
+                fetch.wish.checker().map(checker -> checker.epoch().number()).orElse(0L);
+        fetch.message = new FetchProof(id, fetch.wish.query(), checkpoint, since);
+        startOver(fetch, replied, effects);
+        return true;
+    }
+
+    /** A new epoch has begun, in which the replicas may have other ids. */
+    void startOver(List<ClientEffect> effects) {
+        fetching().forEach(fetch -> startOver(fetch, new TreeSet<>(), effects));
+    }
+
+    private void startOver(Fetch fetch, Set<ReplicaId> first, List<ClientEffect> effects) {
+        int n = config.n();
+        int chosen = Reply.chosen(fetch.message.id(), n).value();
+        fetch.order = IntStream.range(0, n)
+                .mapToObj(i -> new ReplicaId((chosen + i) % n))
+                .sorted(Comparator.comparing(replica -> !first.contains(replica)))
+                .toList();
+        fetch.asked.clear();
+        fetch.unanswered.clear();
+        fetch.refusals.clear();
+        fetch.best = null;
+        askNext(fetch, effects);
+    }
+
+    /** A copy of those whose checkpoint is known. */
+    private List<Fetch> fetching() {
+        return open.values().stream().filter(fetch -> fetch.message != null).toList();
+    }
+
+    private void askNext(Fetch fetch, List<ClientEffect> effects) {
+        fetch.current = fetch.order.stream()
+                .filter(replica -> !fetch.asked.contains(replica) && !disconnected.contains(replica))
+                .findFirst()
+                .orElse(null);
+        if (fetch.current != null) {
+            fetch.asked.add(fetch.current);
+            fetch.unanswered.add(fetch.current);
+            effects.add(new ClientEffect.Send(fetch.current, sealer.seal(fetch.message)));
+        }
+        Optional<Result> settled = fetch.current == null ? settled(fetch) : Optional.empty();
+        settled.ifPresentOrElse(
+                result -> complete(fetch, result, effects),
+                () -> effects.add(new ClientEffect.StartTimer(
+                        timer(fetch.invocation), config.limits().period(Limit.CLIENT_RETRY))));
+    }
+
+    /** What a whole round has shown, if anything. */
+    private Optional<Result> settled(Fetch fetch) {
+        Collection<Result> refusals = fetch.refusals.values();
+        return Optional.ofNullable(fetch.best)
+                .map(proof -> Result.ok(proof.encode()))
+                .or(() -> refusals.stream()
+                        .filter(refusal -> Collections.frequency(refusals, refusal) > config.f())
+                        .findFirst());
+    }
+
+    void receive(ProofReply reply, List<ClientEffect> effects) {
+        for (Fetch fetch : fetching()) {
+            if (fetch.message.id().equals(reply.fetch()) && fetch.unanswered.remove(reply.replica())) {
+                judge(fetch, reply, effects);
+                if (fetch.best != null && (fetch.wish.checker().isPresent() || fetch.best.oldestEpoch() == 0)) {
+                    complete(fetch, Result.ok(fetch.best.encode()), effects);
+                } else if (reply.replica().equals(fetch.current)) {
+                    askNext(fetch, effects);
+                }
+            }
+        }
+    }
+
+    private void judge(Fetch fetch, ProofReply reply, List<ClientEffect> effects) {
+        Result result = reply.result();
+        if (result.outcome() == Result.Outcome.REFUSED) {
+            fetch.refusals.put(reply.replica(), result);
+        } else if (result.outcome() == Result.Outcome.OK) {
+            verified(fetch.message, result.value())
+                    .ifPresentOrElse(
+                            proof -> keep(fetch, reply.replica(), proof),
+                            () -> effects.add(new ClientEffect.Contradicted(reply.replica())));
+        }
+    }
+
+    /** The proof, if it is valid, answers the query, and is new enough. */
+    private Optional<StateProof> verified(FetchProof asked, Bytes encoded) {
+        try {
+            StateProof proof = StateProof.decode(encoded);
+            ProvenEntries proven = proof.check(config);
+            boolean answers =
+                    proven.query().equals(asked.query()) && !asked.notBefore().isAfter(proven.position());
+            return answers ? Optional.of(proof) : Optional.empty();
+        } catch (InvalidProofException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A proof that the checker would refuse counts as that replica's refusal. */
+    private static void keep(Fetch fetch, ReplicaId from, StateProof proof) {
+        try {
+            if (fetch.wish.checker().isPresent()) {
+                proof.check(fetch.wish.checker().get());
+            }
+            if (fetch.best == null || proof.oldestEpoch() < fetch.best.oldestEpoch()) {
+                fetch.best = proof;
+            }
+        } catch (InvalidProofException e) {
+            fetch.refusals.put(from, Result.refused(Bytes.wrap(e.getMessage().getBytes(StandardCharsets.UTF_8))));
+        }
+    }
+
+    private void complete(Fetch fetch, Result result, List<ClientEffect> effects) {
+        open.remove(fetch.invocation);
+        effects.add(new ClientEffect.StopTimer(timer(fetch.invocation)));
+        effects.add(new ClientEffect.StopTimer(new ClientTimer(ClientTimer.Kind.DEADLINE, fetch.invocation)));
+        effects.add(new ClientEffect.Complete(fetch.wish.ticket(), result));
+    }
+
+    /** The replica that has the turn is late, or the pause between two rounds is over. */
+    void onTimer(long invocation, List<ClientEffect> effects) {
+        Fetch fetch = open.get(invocation);
+        if (fetch != null) {
+            if (fetch.current == null) {
+                fetch.asked.clear();
+            }
+            askNext(fetch, effects);
+        }
+    }
+
+    /** The channel to a replica has broken or come up. What it was asked may be lost. */
+    void onChannelChanged(ReplicaId replica, List<ClientEffect> effects) {
+        for (Fetch fetch : fetching()) {
+            if (fetch.unanswered.contains(replica)) {
+                fetch.asked.remove(replica);
+            }
+            boolean mayResume =
+                    fetch.current == null && !disconnected.contains(replica) && !fetch.asked.contains(replica);
+            if (mayResume || replica.equals(fetch.current)) {
+                askNext(fetch, effects);
+            }
+        }
+    }
+
+    /** The deadline of an invocation has passed. Reports that, unless its request is still open. */
+    void giveUp(long invocation, List<ClientEffect> effects) {
+        Fetch fetch = open.remove(invocation);
+        if (fetch != null && fetch.message != null) {
+            effects.add(new ClientEffect.StopTimer(timer(invocation)));
+            effects.add(new ClientEffect.Fail(fetch.wish.ticket(), InvocationException.Reason.TIMEOUT));
+        }
+    }
+
+    private static ClientTimer timer(long invocation) {
+        return new ClientTimer(ClientTimer.Kind.PROOF, invocation);
+    }
+}
