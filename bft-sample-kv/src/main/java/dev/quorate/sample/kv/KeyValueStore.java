@@ -1,7 +1,10 @@
 package dev.quorate.sample.kv;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
@@ -75,6 +78,15 @@ public final class KeyValueStore extends MapService {
             throw new UnsupportedOperationException("only a get can be read without being ordered");
         }
         return entries(state).read(get.key());
+    }
+
+    /** Every client may read every key, so it may have every proof. */
+    @Override
+    protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException {
+        if (state.get(KvLayout.LAST_REMOVAL).isEmpty()) {
+            throw new OperationRefusedException("not all entries are in the map yet");
+        }
+        return true;
     }
 
     private Entries entries(StateMap state) {

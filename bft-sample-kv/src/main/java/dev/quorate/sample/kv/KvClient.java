@@ -4,6 +4,8 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Applied;
 import dev.quorate.sample.kv.KvResult.Count;
@@ -15,9 +17,11 @@ import dev.quorate.sample.kv.KvResult.Value;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * The key-value store as its clients see it: {@link BftClient} with types. Thread-safe.
@@ -65,6 +69,50 @@ public final class KvClient implements AutoCloseable {
     /** Entries from {@code from} (inclusive) to {@code to} (exclusive), at most {@code limit}, in order. */
     public CompletableFuture<Page> scan(Bytes from, Optional<Bytes> to, int limit) {
         return invoke(new KvOperation.Scan(from, to, limit), Page.class);
+    }
+
+    /**
+     * A proof of the value of a key, or of its absence: see {@link BftClient#prove(ProofQuery)}. Read it with {@link
+     * ProvenRange#check}.
+     */
+    public CompletableFuture<StateProof> proveGet(Bytes key) {
+        return prove(KvLayout.queryOfKey(key), Optional.empty());
+    }
+
+    /** The same for the entries of a {@link #scan}. The proof may end before {@code limit}. */
+    public CompletableFuture<StateProof> proveScan(Bytes from, Optional<Bytes> to, int limit) {
+        return prove(KvLayout.queryOfRange(from, to, limit), Optional.empty());
+    }
+
+    /**
+     * The same for a query from {@link KvLayout}. Fails with a {@link KvException} if the replicas refuse it.
+     *
+     * @param checker see {@link BftClient#prove(ProofQuery, ClusterConfig)}
+     */
+    public CompletableFuture<StateProof> prove(ProofQuery query, Optional<ClusterConfig> checker) {
+        Supplier<CompletableFuture<StateProof>> attempt =
+                () -> checker.map(config -> client.prove(query, config)).orElseGet(() -> client.prove(query));
+        // The map of a new store is empty, which proves nothing. Any operation puts the first key there.
+        return attempt.get()
+                .exceptionallyCompose(failure -> refusal(failure).isPresent()
+                        ? size().thenCompose(size -> attempt.get())
+                        : CompletableFuture.failedFuture(failure))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusal(failure)
+                        .map(refusal -> explained(refusal, checker.isEmpty()))
+                        .orElse(failure)));
+    }
+
+    private static Optional<Throwable> refusal(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof InvocationException invocation
+                        && invocation.reason() == InvocationException.Reason.REFUSED
+                ? Optional.of(cause)
+                : Optional.empty();
+    }
+
+    private static Throwable explained(Throwable refusal, boolean isOfTheStore) {
+        String hint = isOfTheStore ? ". A store that an earlier release made needs kv migrate first" : "";
+        return new KvException("the replicas refuse the proof: " + refusal.getMessage() + hint, refusal);
     }
 
     /** How many keys there are. */

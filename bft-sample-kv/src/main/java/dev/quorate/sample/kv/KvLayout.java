@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv;
 
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
@@ -32,6 +33,17 @@ public final class KvLayout {
                 .put(ENTRY)
                 .put(userKey.unsafeBuffer())
                 .array());
+    }
+
+    /** Asks for a proof of a user's key. Throws {@link IllegalArgumentException} where a get would. */
+    public static ProofQuery queryOfKey(Bytes userKey) {
+        return ProofQuery.key(key(new KvOperation.Get(userKey).key()));
+    }
+
+    /** Asks for a proof of a range of users' keys. Throws {@link IllegalArgumentException} where a scan would, or if it is empty. */
+    public static ProofQuery queryOfRange(Bytes from, Optional<Bytes> to, int limit) {
+        KvOperation.Scan scan = new KvOperation.Scan(from, to, limit);
+        return new ProofQuery(key(scan.from()), scan.to().map(KvLayout::key), scan.limit());
     }
 
     /** The map's value for a user's value. */

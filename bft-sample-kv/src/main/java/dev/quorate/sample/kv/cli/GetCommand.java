@@ -2,6 +2,8 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.sample.kv.KvLayout;
+import dev.quorate.sample.kv.KvResult;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,6 +22,9 @@ final class GetCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client;
 
+    @Mixin
+    private ProofOptions proof;
+
     @Option(names = "--raw", description = "Print the bytes only, without a line end.")
     private boolean raw;
 
@@ -29,7 +34,11 @@ final class GetCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Bytes keyBytes = client.parse(key);
-        Optional<Bytes> value = client.call(kv -> kv.get(keyBytes));
+        Optional<Bytes> value = proof.isWanted()
+                ? proof.fetch(client, () -> KvLayout.queryOfKey(keyBytes)).entries().stream()
+                        .map(KvResult.Entry::value)
+                        .findFirst()
+                : client.call(kv -> kv.get(keyBytes));
         if (value.isEmpty()) {
             throw CliException.notThere("there is no key " + key);
         }

@@ -1,7 +1,10 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.sample.kv.KvLayout;
 import dev.quorate.sample.kv.KvResult.Page;
+import dev.quorate.sample.kv.ProvenRange;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -26,6 +29,9 @@ final class ScanCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client;
 
+    @Mixin
+    private ProofOptions proof;
+
     @Parameters(index = "1", arity = "0..1", paramLabel = "FROM", description = "The first key (default: the first).")
     private String from;
 
@@ -43,7 +49,7 @@ final class ScanCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Bytes first = from == null ? Bytes.EMPTY : client.parse(from);
         Optional<Bytes> end = Optional.ofNullable(to).map(client::parse);
-        Page page = client.call(kv -> kv.scan(first, end, limit));
+        Page page = proof.isWanted() ? proven(first, end) : client.call(kv -> kv.scan(first, end, limit));
         PrintWriter out = spec.commandLine().getOut();
         page.entries().forEach(entry -> out.println(client.show(entry.key()) + "\t" + client.show(entry.value())));
         if (page.more()) {
@@ -52,5 +58,10 @@ final class ScanCommand implements Callable<Integer> {
                     .println("kv: there is more after these " + page.entries().size());
         }
         return 0;
+    }
+
+    private Page proven(Bytes first, Optional<Bytes> end) throws IOException, InterruptedException {
+        ProvenRange range = proof.fetch(client, () -> KvLayout.queryOfRange(first, end, limit));
+        return new Page(range.entries(), range.more());
     }
 }

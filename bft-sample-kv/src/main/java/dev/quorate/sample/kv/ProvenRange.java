@@ -1,0 +1,68 @@
+package dev.quorate.sample.kv;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ProvenEntries;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateProof;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.sample.kv.KvResult.Entry;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a {@link StateProof} shows of a key-value store: at {@code position}, it had these entries from {@code from} up to
+ * {@code to}, and no others. Immutable.
+ *
+ * @param epoch the epoch whose replicas vouch for it
+ * @param from inclusive
+ * @param to exclusive; empty for the end of the store
+ * @param more whether a limit has cut the proof short, so that the range that was asked for goes on at {@code to}
+ */
+public record ProvenRange(
+        Epoch epoch, SequenceNumber position, Bytes from, Optional<Bytes> to, List<Entry> entries, boolean more) {
+
+    public ProvenRange {
+        entries = List.copyOf(entries);
+    }
+
+    /**
+     * Checks a proof as {@link StateProof#check} does, and reads the store's keys and values in it.
+     *
+     * @throws InvalidProofException also if the map is not that of a store that has migrated. It may lack keys that exist
+     */
+    public static ProvenRange check(StateProof proof, ClusterConfig cluster) throws InvalidProofException {
+        ProvenEntries proven = proof.check(cluster);
+        if (!proven.firstKey().equals(KvLayout.LAST_REMOVAL)) {
+            throw new InvalidProofException(
+                    RejectionReason.NOT_PERMITTED,
+                    "the proof is of a store that had not finished kv migrate, or of another service");
+        }
+        try {
+            return new ProvenRange(
+                    proven.epoch(),
+                    proven.position(),
+                    userKey(proven.query().from()),
+                    proven.completeUpTo().map(ProvenRange::userKey),
+                    proven.entries().stream()
+                            .map(entry -> new Entry(userKey(entry.key()), KvLayout.userValue(entry.value())))
+                            .toList(),
+                    proven.rest().isPresent());
+        } catch (IllegalArgumentException e) {
+            throw new InvalidProofException(
+                    RejectionReason.MALFORMED, "the proof is not about the keys of a key-value store");
+        }
+    }
+
+    private static Bytes userKey(Bytes key) {
+        return KvLayout.userKey(key).orElseThrow(IllegalArgumentException::new);
+    }
+
+    /** Whether the range holds no key but {@link #from}, as in the proof of a value or an absence. */
+    public boolean isSingleKey() {
+        return ProofQuery.range(from, to).isSingleKey();
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorate.sample.kv.cli;
+
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.StateProof;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
+import dev.quorate.sample.kv.ProvenRange;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kv check-proof}. */
+@Command(
+        name = "check-proof",
+        description = {
+            "Check a proof from 'kv get --proof' or 'kv scan --proof', and print what it shows. Needs no key and no connection.",
+            "The exit code is 2 if the proof is refused, and 3 if it shows that its key is not there.",
+            "A proof does not show that its values are the newest."
+        })
+final class CheckProofCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its folder.")
+    private Path cluster;
+
+    @Parameters(index = "1", paramLabel = "FILE", description = "The proof.")
+    private Path file;
+
+    @Option(names = "--hex", description = "Show keys and values in hexadecimal digits.")
+    private boolean hex;
+
+    @Override
+    public Integer call() throws IOException {
+        ProvenRange proven = check();
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("valid at position " + proven.position().value() + " in " + proven.epoch());
+        if (!proven.isSingleKey()) {
+            printRange(proven, out);
+        } else if (proven.entries().isEmpty()) {
+            out.println("absent: " + show(proven.from()));
+            return CliException.NOT_THERE;
+        } else {
+            out.println("key: " + show(proven.from()));
+            out.println("value: " + show(proven.entries().get(0).value()));
+        }
+        return 0;
+    }
+
+    private ProvenRange check() throws IOException {
+        if (Files.isDirectory(file)) {
+            throw CliException.mistake(Text.quote(file) + " is a folder; name the cluster first, and then the proof");
+        }
+        try {
+            StateProof proof = StateProof.read(file);
+            return ProvenRange.check(proof, ProofOptions.configuration(cluster));
+        } catch (InvalidProofException e) {
+            throw CliException.mistake(Text.quote(file) + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void printRange(ProvenRange proven, PrintWriter out) {
+        out.println(proven.from().isEmpty() ? "from the first key" : "from: " + show(proven.from()));
+        out.println(proven.to().map(end -> "before: " + show(end)).orElse("to the last key"));
+        out.println("entries: " + proven.entries().size() + (proven.more() ? " (a limit has cut the scan short)" : ""));
+        proven.entries().forEach(entry -> out.println(show(entry.key()) + "\t" + show(entry.value())));
+    }
+
+    private String show(Bytes bytes) {
+        return hex ? bytes.toHex() : Text.escape(bytes);
+    }
+}

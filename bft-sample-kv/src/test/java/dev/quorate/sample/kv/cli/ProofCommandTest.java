@@ -1,0 +1,209 @@
+package dev.quorate.sample.kv.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Limit;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Replica;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvLayout;
+import dev.quorate.sample.kv.KvResult;
+import dev.quorate.sample.kv.ProvenRange;
+import dev.quorate.sample.kv.ResultFormat;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Proofs from real clusters in this process. */
+class ProofCommandTest {
+    @TempDir
+    private Path temp;
+
+    private final Map<Integer, Replica> replicas = new TreeMap<>();
+    private KvFolder folder;
+    private String dir;
+    private String founding;
+    private String proof;
+
+    private void create(Protocol protocol, int n) throws IOException {
+        Path path = temp.resolve("cluster");
+        ClusterFolder.Choices choices = ClusterFolder.Choices.of(protocol)
+                .withLimits(Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 8).with(Limit.WINDOW, 32));
+        folder = KvFolder.create(path, choices, Ports.next(n), 1);
+        dir = path.toString();
+        founding =
+                Files.copy(folder.configFile(), temp.resolve("founding.yaml")).toString();
+        proof = temp.resolve("a.proof").toString();
+    }
+
+    private void start(int... numbers) throws IOException {
+        for (int number : numbers) {
+            replicas.put(number, new ClusterFolder(folder.path()).start(number, folder.store()));
+        }
+    }
+
+    /** An interrupted thread does not wait for a last checkpoint. */
+    @AfterEach
+    void stop() {
+        for (Replica replica : replicas.values()) {
+            Thread.currentThread().interrupt();
+            replica.close();
+        }
+        Thread.interrupted();
+    }
+
+    private static Bytes text(String text) {
+        return Bytes.wrap(text.getBytes(UTF_8));
+    }
+
+    private static Cli.Ended ends(int exitCode, String... args) {
+        Cli.Ended ended = Cli.run(args);
+        assertThat(ended.exitCode()).as("%s: %s", List.of(args), ended).isEqualTo(exitCode);
+        return ended;
+    }
+
+    /** What check-proof prints after its first line. */
+    private List<String> shown(int exitCode, String cluster) {
+        List<String> lines =
+                ends(exitCode, "check-proof", cluster, proof).out().lines().toList();
+        assertThat(lines.get(0)).matches("valid at position \\d+ in epoch \\d+");
+        return lines.subList(1, lines.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PBFT, 4", "MINBFT, 3"})
+    void aProofCoversTheLastWriteAndOutlivesAChangeOfMembers(Protocol protocol, int n) throws Exception {
+        create(protocol, n);
+        start(IntStream.range(0, n).toArray());
+        try (KvClient kv = folder.connect(folder.config(), 0)) {
+            for (int i = 0; i < 3; i++) {
+                CompletableFuture<Void> write = kv.put(text("color"), text("blue " + i));
+                ProvenRange proven =
+                        ProvenRange.check(kv.proveGet(text("color")).get(), folder.config());
+                assertThat(proven.entries()).containsExactly(new KvResult.Entry(text("color"), text("blue " + i)));
+                assertThat(write).isCompleted();
+            }
+        }
+        ends(0, "get", dir, "color", "--proof", proof);
+        assertThat(shown(0, dir)).containsExactly("key: color", "value: blue 2");
+
+        ends(0, "members", "add", dir, Ports.address());
+        start(n);
+
+        assertThat(ends(2, "check-proof", dir, proof).err()).contains("the configuration is of the later epoch 1");
+        assertThat(shown(0, founding)).contains("value: blue 2");
+        ends(0, "get", dir, "color", "--proof", proof);
+        assertThat(shown(0, founding)).contains("value: blue 2");
+        ends(0, "put", dir, "color", "red");
+        ends(0, "get", dir, "color", "--proof", proof, "--since", founding);
+        assertThat(shown(0, founding)).contains("value: red");
+        assertThat(shown(0, dir)).contains("value: red");
+
+        ends(0, "get", dir, "color", "--proof", proof, "--since", dir);
+        assertThat(ends(2, "check-proof", founding, proof).err()).contains("has no handovers");
+    }
+
+    @Test
+    void showsAbsencesAndRangesAsTextAndRefusesMistakes() throws Exception {
+        create(Protocol.PBFT, 1);
+        start(0);
+        ends(3, "get", dir, "a", "--proof", proof);
+        assertThat(shown(3, dir)).as("in a store that is new").containsExactly("absent: a");
+        ends(0, "put", dir, "a", "1\nb\t\u001b[2J");
+        ends(0, "put", dir, "c", "3");
+
+        String listed = ends(0, "scan", dir, "--proof", proof).out();
+        assertThat(listed).isEqualTo(ends(0, "scan", dir).out());
+        assertThat(shown(0, dir))
+                .containsExactly(
+                        "from the first key", "to the last key", "entries: 2", "a\t1\\x0ab\\x09\\x1b[2J", "c\t3");
+        assertThat(ends(0, "scan", dir, "0", "z", "--limit", "1", "--proof", proof)
+                        .err())
+                .contains("there is more");
+        assertThat(shown(0, dir))
+                .startsWith("from: 0", "before: a\\x00", "entries: 1 (a limit has cut the scan short)");
+
+        assertThat(ends(2, "scan", dir, "z", "a", "--proof", proof).err()).contains("the range is empty");
+        assertThat(ends(2, "get", dir, "a", "--proof", founding).err()).contains("exists and is not a proof");
+        assertThat(ends(2, "get", dir, "a", "--since", founding).err()).contains("needs --proof");
+        assertThat(ends(2, "check-proof", proof, founding).err()).contains("not a proof");
+        KvFolder other = KvFolder.create(temp.resolve("other"), Protocol.PBFT, Ports.next(1), 1);
+        assertThat(ends(2, "check-proof", other.path().toString(), proof).err()).contains("another cluster");
+        assertThat(ends(
+                                2,
+                                "get",
+                                dir,
+                                "a",
+                                "--proof",
+                                proof,
+                                "--since",
+                                other.path().toString())
+                        .err())
+                .contains("another cluster");
+    }
+
+    @Test
+    void aStoreThatHasNotFinishedMigratingProvesNothing() throws Exception {
+        create(Protocol.PBFT, 1);
+        Files.delete(folder.storeFile());
+        start(0);
+        try (KvClient kv = folder.connect(folder.config(), 0)) {
+            kv.fill(0, 4096, 1).get();
+            kv.put(text("zebra"), text("here")).get();
+            assertThat(ends(1, "get", dir, "zebra", "--proof", proof).err()).contains("kv migrate");
+
+            assertThat(kv.migrate().get()).isPositive();
+            assertThat(ends(1, "get", dir, "zebra", "--proof", proof).err()).contains("kv migrate");
+
+            assertThat(kv.migrate().get()).isZero();
+            ends(0, "get", dir, "zebra", "--proof", proof);
+            assertThat(shown(0, dir)).contains("value: here");
+        }
+    }
+
+    /** A faulty replica need not ask the store, and all signatures of its proof are valid. */
+    @Test
+    void theCheckerRefusesAnAbsenceInAMapThatIsStillBeingFilled() throws Exception {
+        create(Protocol.PBFT, 1);
+        replicas.put(0, new ClusterFolder(folder.path()).start(0, new MapService() {
+                    @Override
+                    protected byte[] execute(Operation operation, StateMap state) {
+                        state.put(KvLayout.key(text("ant")), KvLayout.value(operation.sequenceNumber(), text("moved")));
+                        return ResultFormat.encode(new KvResult.Count(1));
+                    }
+
+                    @Override
+                    protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
+                        return true;
+                    }
+                }));
+        try (KvClient kv = folder.connect(folder.config(), 0)) {
+            kv.migrate().get();
+            Files.write(
+                    Path.of(proof), kv.proveGet(text("zebra")).get().encode().toArray());
+        }
+
+        assertThat(ends(2, "check-proof", dir, proof).err()).contains("had not finished kv migrate");
+    }
+}
