@@ -35,7 +35,10 @@ final class Salvage implements AutoCloseable {
     }
 
     private final Options options;
-    private final ReadOptions reading = new ReadOptions();
+    private final ReadOptions scanning = new ReadOptions();
+    /** Without this limit, a seek for an absent key would step over all the deletions that follow it. */
+    private final ReadOptions seeking = new ReadOptions().setMaxSkippableInternalKeys(1);
+
     private final List<Table> tables = new ArrayList<>();
     /** The least recently used one first. */
     private final Map<Path, SstFileReader> readers = new LinkedHashMap<>(16, 0.75f, true);
@@ -55,13 +58,25 @@ final class Salvage implements AutoCloseable {
     }
 
     private void addTable(Path file) {
-        try (SstFileReaderIterator records = reader(file).newIterator(reading)) {
+        try (SstFileReaderIterator records = reader(file).newIterator(scanning)) {
             records.seekToFirst();
             byte[] first = records.isValid() ? records.key() : null;
+            if (first == null && isSound(records)) {
+                return; // It holds only deletions.
+            }
             records.seekToLast();
             tables.add(new Table(file, first, records.isValid() ? records.key() : null));
         } catch (RocksDBException e) {
             LOG.warn("Nothing can be salvaged from {}: {}", file, e.getMessage());
+        }
+    }
+
+    private static boolean isSound(SstFileReaderIterator records) {
+        try {
+            records.status();
+            return true;
+        } catch (RocksDBException e) {
+            return false;
         }
     }
 
@@ -98,7 +113,7 @@ final class Salvage implements AutoCloseable {
     }
 
     private byte[] fromTable(Path file, byte[] key) {
-        try (SstFileReaderIterator records = reader(file).newIterator(reading)) {
+        try (SstFileReaderIterator records = reader(file).newIterator(seeking)) {
             records.seek(key);
             return records.isValid() && Arrays.equals(records.key(), key) ? records.value() : null;
         } catch (RocksDBException e) {
@@ -130,7 +145,8 @@ final class Salvage implements AutoCloseable {
         if (recent != null) {
             recent.close();
         }
-        reading.close();
+        scanning.close();
+        seeking.close();
         options.close();
     }
 }
