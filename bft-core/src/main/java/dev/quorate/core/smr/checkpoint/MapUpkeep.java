@@ -3,8 +3,6 @@ package dev.quorate.core.smr.checkpoint;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
-import java.util.Collections;
-import java.util.List;
 
 /** Has the engine delete the maps of states that nobody needs, and scrub the current one. Idle unless a state has a map. */
 public final class MapUpkeep {
@@ -24,12 +22,14 @@ public final class MapUpkeep {
         this.effects = effects;
     }
 
-    /** The store has discarded what lies below {@code stable}. A restart needs its newest state, and a transfer its target. */
+    /**
+     * The store has discarded what lies below {@code stable}, but a restart needs its newest state. Nothing is released during a
+     * transfer, whose state is in the store only at its end.
+     */
     public void onDiscarded(SequenceNumber stable) {
         HeldStates states = checkpoints.states();
-        if (states.hasHeldMap()) {
-            SequenceNumber from = Collections.min(
-                    List.of(stable, states.stored(), transfer.target().orElse(stable)));
+        if (states.hasHeldMap() && !transfer.isRunning()) {
+            SequenceNumber from = stable.isAfter(states.stored()) ? states.stored() : stable;
             effects.add(new Effect.ReleaseMaps(from, states.leased()));
         }
     }

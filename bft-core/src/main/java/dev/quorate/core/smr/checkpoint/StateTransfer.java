@@ -143,11 +143,6 @@ public final class StateTransfer {
         return target != null || installing != null;
     }
 
-    /** The checkpoint whose state is being fetched, until it is installed. */
-    Optional<SequenceNumber> target() {
-        return Optional.ofNullable(target).map(StableCertificate::sequenceNumber);
-    }
-
     /** The chunks of the unfinished transfer, for the next epoch. */
     public SortedMap<Digest, Bytes> fetched() {
         return Collections.unmodifiableSortedMap(chunks);

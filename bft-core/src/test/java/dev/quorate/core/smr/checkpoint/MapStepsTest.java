@@ -230,7 +230,20 @@ class MapStepsTest extends TestParts {
         assertThat(discards(12)).containsExactly(new Effect.ReleaseMaps(seq(12), Optional.of(seq(4))));
 
         begin(8);
-        assertThat(discards(12)).containsExactly(new Effect.ReleaseMaps(seq(8), Optional.of(seq(4))));
+        assertThat(discards(12)).isEmpty();
+    }
+
+    @Test
+    void theStoredStateIsNotReleasedBeforeTheFetchedOneIsStored() throws IOException {
+        parts.checkpoints.states().add(seq(4), state("older").with(Optional.of(root)));
+        stable(8, state.root(seq(8)));
+        transfer.start(parts.checkpoints.certificate());
+        finish(receive(new StatePart(id(2), seq(8), 0, state.part(0))).effects().get(0));
+
+        assertThat(discards(12)).as("a restart would still find the state at 4").isEmpty();
+
+        transfer.onInstalled();
+        assertThat(discards(16)).containsExactly(new Effect.ReleaseMaps(seq(8), Optional.empty()));
     }
 
     @Test
