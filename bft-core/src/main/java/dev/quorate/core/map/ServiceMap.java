@@ -111,7 +111,11 @@ public final class ServiceMap {
     public void install(SequenceNumber at, Optional<MapRoot> root, SnapshotReader fields) throws IOException {
         tree = store.install(at, root);
         handedOverBytes = 0;
-        restorer.restore(fields);
+        try {
+            restorer.restore(fields);
+        } finally {
+            store.check(); // The service may have read the map. A fault there replaces its exception.
+        }
         if (fields.read() >= 0) {
             throw unreadFields();
         }

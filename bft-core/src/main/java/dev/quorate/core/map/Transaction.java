@@ -3,6 +3,7 @@ package dev.quorate.core.map;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
+import java.util.Iterator;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -20,7 +21,10 @@ final class Transaction implements StateMap {
     private Tree tree;
 
     /** The position of the writes; null if the map is read-only. */
-    private SequenceNumber at;
+    private final SequenceNumber at;
+
+    /** Whether its operation is over. The nodes of its tree may be deleted from then on. */
+    private boolean hasEnded;
 
     private int writes;
     private long writtenBytes;
@@ -38,14 +42,22 @@ final class Transaction implements StateMap {
         return new Transaction(tree, null);
     }
 
-    /** Returns the tree with all writes. Later writes throw. */
+    /** Returns the tree with all writes. Later reads and writes throw. */
     Tree end() {
-        at = null;
+        hasEnded = true;
         return tree;
+    }
+
+    private void requireOpen() {
+        if (hasEnded) {
+            throw new IllegalStateException("the map of an operation is used after that operation: keep neither the"
+                    + " StateMap nor its iterators in a field");
+        }
     }
 
     @Override
     public Optional<Bytes> get(Bytes key) {
+        requireOpen();
         return tree.get(Objects.requireNonNull(key, "key"));
     }
 
@@ -66,6 +78,7 @@ final class Transaction implements StateMap {
     }
 
     private void count(int bytes) {
+        requireOpen();
         if (at == null) {
             throw new IllegalStateException("the map can be changed only while an operation is executed");
         }
@@ -86,7 +99,26 @@ final class Transaction implements StateMap {
         Objects.requireNonNull(from, "from");
         Objects.requireNonNull(to, "to");
         Tree now = tree;
-        return () -> now.range(from, to);
+        return () -> {
+            requireOpen();
+            return whileOpen(now.range(from, to));
+        };
+    }
+
+    private Iterator<Entry> whileOpen(Iterator<Entry> entries) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                requireOpen();
+                return entries.hasNext();
+            }
+
+            @Override
+            public Entry next() {
+                requireOpen();
+                return entries.next();
+            }
+        };
     }
 
     @Override

@@ -170,7 +170,10 @@ public sealed interface Event {
     /** The other answer to {@link Effect.InstallState}: the state's map is damaged or missing. See {@link StateDamaged}. */
     record StateNotInstalled(String reason) implements Event {}
 
-    /** The map is damaged. Until a state is installed, this event is the only answer to executions and snapshots. */
+    /**
+     * The map is damaged. Until a state is installed, this event is the only answer to executions and snapshots,
+     * and precedes the service's other answers.
+     */
     record StateDamaged(String reason) implements Event {}
 
     /** The step that {@link Effect.Scrub} asked for has found no damage. */

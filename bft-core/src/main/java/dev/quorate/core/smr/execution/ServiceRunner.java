@@ -90,24 +90,37 @@ public final class ServiceRunner {
     /**
      * Carries out an execution, a read, a prediction or a judgement.
      *
-     * @param first see {@link #execute(Effect.Execute, Consumer)}
+     * @param first gets what precedes the answer: {@linkplain #execute(Effect.Execute, Consumer) early results}, or the report of damage
      * @throws IOException if the map's store has failed
      */
     public Event call(Effect.ForService effect, Consumer<Event> first) throws IOException {
-        try {
-            if (effect instanceof Effect.Execute execute) {
+        if (effect instanceof Effect.Execute execute) {
+            try {
                 return execute(execute, first::accept);
-            } else if (effect instanceof Effect.Read read) {
-                return read(read);
-            } else if (effect instanceof Effect.Predict predict) {
-                return predict(predict);
+            } catch (MapDamagedException e) {
+                return new Event.StateDamaged(e.getMessage());
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
             }
-            return judge((Effect.Judge) effect);
-        } catch (MapDamagedException e) {
-            return new Event.StateDamaged(e.getMessage());
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
         }
+        Event answer = answerTo(effect);
+        try {
+            if (map.isPresent()) {
+                map.get().store().check();
+            }
+        } catch (MapDamagedException e) {
+            first.accept(new Event.StateDamaged(e.getMessage())); // So the replica does not act on the answer.
+        }
+        return answer;
+    }
+
+    private Event answerTo(Effect.ForService question) {
+        if (question instanceof Effect.Read read) {
+            return read(read);
+        } else if (question instanceof Effect.Predict predict) {
+            return predict(predict);
+        }
+        return judge((Effect.Judge) question);
     }
 
     /** Whether the map has met a fault, so that what the service has just returned or thrown means nothing. */
@@ -224,7 +237,8 @@ public final class ServiceRunner {
     // --- predictions
 
     public Event.Predicted predict(Effect.Predict effect) {
-        return new Event.Predicted(effect.sequenceNumber(), effect.view(), prediction(effect));
+        Bytes prediction = prediction(effect);
+        return new Event.Predicted(effect.sequenceNumber(), effect.view(), isMapUnusable() ? Bytes.EMPTY : prediction);
     }
 
     private Bytes prediction(Effect.Predict effect) {
@@ -252,7 +266,7 @@ public final class ServiceRunner {
         } catch (Exception e) {
             log("could not judge the prediction for", effect.sequenceNumber(), e);
         }
-        return new Event.Judged(effect.sequenceNumber(), effect.batch(), accepted);
+        return new Event.Judged(effect.sequenceNumber(), effect.batch(), accepted && !isMapUnusable());
     }
 
     // --- states
@@ -272,7 +286,7 @@ public final class ServiceRunner {
     /** The state at this moment; throws if the service cannot write it. */
     public PendingSnapshot takeSnapshot(Effect.TakeSnapshot effect) throws IOException {
         if (map.isPresent()) {
-            return new MapSnapshot(effect, map.get());
+            return freezeMap(effect, map.get());
         }
         Optional<StateView> frozen = service.freeze();
         if (frozen.isPresent()) {
@@ -281,6 +295,21 @@ public final class ServiceRunner {
         StateImage.Builder image = new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage));
         service.snapshot(image.writer());
         return () -> taken(effect, image.build());
+    }
+
+    /** If the service fails because its map has a fault, writing the snapshot reports that fault. */
+    private PendingSnapshot freezeMap(Effect.TakeSnapshot effect, ServiceMap own) throws IOException {
+        try {
+            return new MapSnapshot(effect, own);
+        } catch (IOException | RuntimeException e) {
+            if (!isMapUnusable()) {
+                throw e;
+            }
+            return () -> {
+                own.store().check();
+                throw e;
+            };
+        }
     }
 
     private Event.SnapshotTaken taken(Effect.TakeSnapshot effect, StateImage image) {
@@ -334,6 +363,15 @@ public final class ServiceRunner {
         @Override
         public void storeMap() throws IOException {
             root = store.writeCheckpoint(at, tree);
+        }
+
+        @Override
+        public Event.SnapshotTaken write() throws IOException {
+            try {
+                return super.write();
+            } finally {
+                store.check(); // The view may have read the map. A fault there replaces its result or exception.
+            }
         }
 
         @Override
