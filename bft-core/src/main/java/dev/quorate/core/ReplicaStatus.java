@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param durability what its store promises, and so which of its data survives; empty if it has no store
  * @param faulty the replicas that it has caught lying within the last hour: they signed two conflicting messages, or
  *     vouched for a state that differs from the one that a quorum vouches for
+ * @param fetchingState whether a state transfer to it is running
+ * @param map empty unless its service is a {@link MapService}
  */
 public record ReplicaStatus(
         ReplicaId replica,
@@ -36,13 +38,50 @@ public record ReplicaStatus(
         long surplusMessages,
         Optional<SequenceNumber> rejoining,
         Optional<Durability> durability,
-        List<ReplicaId> faulty) {
+        List<ReplicaId> faulty,
+        boolean fetchingState,
+        Optional<MapStatistics> map) {
     public ReplicaStatus {
         if (pendingRequests < 0 || connectedClients < 0 || rejectedMessages < 0 || surplusMessages < 0) {
             throw new IllegalArgumentException("a negative count");
         }
         connectedReplicas = List.copyOf(connectedReplicas);
         faulty = List.copyOf(faulty);
+    }
+
+    /** The status of a replica that has no map, and fetches no state. */
+    public ReplicaStatus(
+            ReplicaId replica,
+            View view,
+            ReplicaId primary,
+            SequenceNumber ordered,
+            SequenceNumber executed,
+            SequenceNumber stable,
+            int pendingRequests,
+            List<ReplicaId> connectedReplicas,
+            int connectedClients,
+            long rejectedMessages,
+            long surplusMessages,
+            Optional<SequenceNumber> rejoining,
+            Optional<Durability> durability,
+            List<ReplicaId> faulty) {
+        this(
+                replica,
+                view,
+                primary,
+                ordered,
+                executed,
+                stable,
+                pendingRequests,
+                connectedReplicas,
+                connectedClients,
+                rejectedMessages,
+                surplusMessages,
+                rejoining,
+                durability,
+                faulty,
+                false,
+                Optional.empty());
     }
 
     /** The status of a replica that has caught no peer lying. */

@@ -5,6 +5,7 @@ import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.MapStatistics;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.monitor.Pages.Answer;
@@ -42,7 +43,9 @@ public final class Dashboard implements AutoCloseable {
     private static final long ANSWER_MILLIS = 800;
     private static final String STATUS =
             ",\"view\":%d,\"primary\":%d,\"ordered\":%d,\"executed\":%d,\"stable\":%d,\"pending\":%d,\"clients\":%d,"
-                    + "\"rejected\":%d,\"rejoining\":%b,\"connected\":%s,\"faulty\":%s}";
+                    + "\"rejected\":%d,\"fetching\":%b,\"map\":%s,\"rejoining\":%b,\"connected\":%s,\"faulty\":%s}";
+    private static final String MAP = "{\"entries\":%d,\"bytes\":%d,\"fetched\":%d,\"served\":%d,\"salvaged\":%d,"
+            + "\"scrubbed\":%d,\"scrubRounds\":%d,\"damages\":%d,\"damaged\":%b}";
 
     private final BftClient client;
     private final List<Action> actions;
@@ -189,9 +192,24 @@ public final class Dashboard implements AutoCloseable {
                         status.pendingRequests(),
                         status.connectedClients(),
                         status.rejectedMessages(),
+                        status.fetchingState(),
+                        status.map().map(Dashboard::json).orElse("null"),
                         status.rejoining().isPresent(),
                         ids(status.connectedReplicas()),
                         ids(status.faulty()));
+    }
+
+    private static String json(MapStatistics map) {
+        return MAP.formatted(
+                map.entries(),
+                map.bytes(),
+                map.fetchedBytes(),
+                map.servedBytes(),
+                map.salvagedBytes(),
+                map.scrubbedBytes(),
+                map.scrubRounds(),
+                map.damages(),
+                map.isDamaged());
     }
 
     private static String ids(List<ReplicaId> replicas) {

@@ -1,6 +1,7 @@
 package dev.quorate.monitor;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.MapStatistics;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaListener;
 import dev.quorate.core.ReplicaStatus;
@@ -105,6 +106,8 @@ public final class ReplicaEndpoint implements AutoCloseable {
             return "reaches " + status.connectedReplicas().size() + " other replicas, and needs " + others;
         } else if (status.rejoining().isPresent()) {
             return "rejoins after the loss of its store";
+        } else if (status.map().filter(MapStatistics::isDamaged).isPresent()) {
+            return "repairs its damaged map";
         } else if (status.executed().compareTo(status.stable()) < 0) {
             return "catches up: executed " + status.executed().value() + " of "
                     + status.stable().value();

@@ -1,5 +1,6 @@
 package dev.quorate.monitor;
 
+import dev.quorate.core.MapStatistics;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
@@ -138,6 +139,7 @@ public final class ReplicaMeters implements ReplicaListener {
                 "quorate.faulty.replicas",
                 "Replicas caught at a lie within the last hour",
                 status -> status.faulty().size());
+        watchState(latest);
 
         count(replica, "quorate.requests.executed", "Requests executed", ReplicaMetrics::requestsExecuted);
         count(
@@ -170,6 +172,39 @@ public final class ReplicaMeters implements ReplicaListener {
                     .tag("reason", reason.name())
                     .register(registry);
         }
+    }
+
+    /** The meters of the map are 0 for a service that has none. */
+    private void watchState(Latest latest) {
+        gauge(
+                latest,
+                "quorate.state.fetching",
+                "1 while a state transfer to it runs",
+                status -> status.fetchingState() ? 1 : 0);
+        gauge(latest, "quorate.map.entries", "Entries at the last checkpoint", ofMap(MapStatistics::entries));
+        gauge(latest, "quorate.map.bytes", "Length of all keys and values then", ofMap(MapStatistics::bytes));
+        gauge(latest, "quorate.map.damaged", "1 while it waits for a repair", ofMap(map -> map.isDamaged() ? 1 : 0));
+        count(latest, "quorate.map.damages", "How often the map was found damaged or missing", MapStatistics::damages);
+        count(latest, "quorate.map.fetched.bytes", "Bytes of nodes from peers", MapStatistics::fetchedBytes);
+        count(latest, "quorate.map.served.bytes", "Bytes of nodes read for peers", MapStatistics::servedBytes);
+        count(
+                latest,
+                "quorate.map.salvaged.bytes",
+                "Bytes of nodes from a damaged engine",
+                MapStatistics::salvagedBytes);
+        count(latest, "quorate.map.scrubbed.bytes", "Bytes checked in the background", MapStatistics::scrubbedBytes);
+        count(latest, "quorate.map.scrub.rounds", "How often the whole map was checked", MapStatistics::scrubRounds);
+    }
+
+    private static ToDoubleFunction<ReplicaStatus> ofMap(ToDoubleFunction<MapStatistics> value) {
+        return status -> status.map().map(value::applyAsDouble).orElse(0.0);
+    }
+
+    /** The registry refers to {@code latest} weakly here; the gauges keep it alive. */
+    private void count(Latest latest, String name, String description, ToDoubleFunction<MapStatistics> value) {
+        FunctionCounter.builder(name, latest, from -> ofMap(value).applyAsDouble(from.status()))
+                .description(description)
+                .register(registry);
     }
 
     private void gauge(Latest latest, String name, String description, ToDoubleFunction<ReplicaStatus> value) {

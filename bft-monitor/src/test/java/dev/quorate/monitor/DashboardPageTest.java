@@ -11,6 +11,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.MapStatistics;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -93,7 +94,10 @@ class DashboardPageTest {
                     0,
                     Optional.empty(),
                     Optional.empty(),
-                    faulty);
+                    faulty,
+                    false,
+                    Optional.of(
+                            new MapStatistics(500, 3 << 29, 0, 0, 2048, 1 << 20, 2, id.value() == 1 ? 1 : 0, false)));
         }
 
         @Override
@@ -132,6 +136,8 @@ class DashboardPageTest {
                     .containsPattern(
                             "catching up<progress value=\"0\\.\\d+\"></progress><span class=\"behind\">9\\d.\\d00 batches"
                                     + " behind, \\d% done, about \\d min left</span>")
+                    .contains(">500</td>", ">1.5 GiB</td>", "1.0 MiB, the whole map 2 times")
+                    .containsOnlyOnce("found once, repaired; 2.0 KiB salvaged")
                     .contains("replica 3: backup → catching up</li>")
                     .contains("Changed since epoch 0: replica 4 at 127.0.0.1:7004 joins;")
                     .contains("epoch 1 has begun: replica 4 at 127.0.0.1:7004 joins;")

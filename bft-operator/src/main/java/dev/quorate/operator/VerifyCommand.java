@@ -24,8 +24,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description = {
-            "Read all of the store of a replica that does not run, and say what is wrong with it. Changes nothing.",
-            "A replica checks its store at each start, too, except for the contents of its snapshots."
+            "Read the store of a replica that does not run, and say what is wrong with it. Changes nothing.",
+            "A replica checks its store at each start, too, except for the contents of its snapshots.",
+            "This does not read the map of a MapService. The running replica checks that in the background."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

@@ -1,5 +1,6 @@
 package dev.quorate.core.map;
 
+import dev.quorate.core.MapStatistics;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.MemoryEngine;
 import dev.quorate.core.storage.StateEngine;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks the store of a replica that is not running. Reads everything, including data that opening the store leaves for
- * later, and changes nothing.
+ * Checks the store of a replica that is not running. Reads the log and the snapshots, including data that opening the store
+ * leaves for later, and changes nothing. It does not read the map of a {@link dev.quorate.core.MapService}.
  */
 public final class StoreCheck {
     /**
@@ -102,7 +102,9 @@ public final class StoreCheck {
                     + file.chunks().size() + " chunks");
             checkChunks(disk, file, findings);
         }
-        Engines.describe(disk).ifPresent(engine -> contents.add("map: " + engine + ", not checked"));
+        Engines.describe(disk)
+                .ifPresent(
+                        engine -> contents.add("map: " + engine + ", not checked here; the running replica checks it"));
         return new Report(reading.identity().map(IdentityFile::owner), reading.condition(), contents, findings);
     }
 

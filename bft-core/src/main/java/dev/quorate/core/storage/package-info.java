@@ -16,6 +16,7 @@
  *   <li>{@code chunk-<64 hex digits>} is a chunk of snapshots, by its SHA-256
  *   <li>{@code spare} becomes the next segment; its content means nothing
  *   <li>{@code lock} is locked by the process that uses the store
+ *   <li>{@code map-*} hold the map of a service; {@code docs/storage-format.md} describes them
  *   <li>{@code *.new} is unfinished, and deleted at the next start
  * </ul>
  *

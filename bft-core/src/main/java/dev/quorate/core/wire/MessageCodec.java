@@ -331,6 +331,7 @@ final class MessageCodec {
 
     private static Inspection inspection(int sender, Wire.Inspection wire) {
         ReplicaId replica = new ReplicaId(sender);
+        StateFigures state = StateFigures.decode(wire.getStateList());
         return new Inspection(
                 replica,
                 wire.getNonce(),
@@ -350,7 +351,9 @@ final class MessageCodec {
                                 ? Optional.empty()
                                 : Optional.of(new SequenceNumber(number(wire.getRejoining()) - 1)),
                         durability(wire.getDurability()),
-                        replicas(wire.getFaultyList())));
+                        replicas(wire.getFaultyList()),
+                        state.fetchingState(),
+                        state.map()));
     }
 
     private static List<ReplicaId> replicas(List<Integer> ids) {

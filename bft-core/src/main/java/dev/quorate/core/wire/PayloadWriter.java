@@ -315,6 +315,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .setPendingRequests(status.pendingRequests())
                 .setConnectedClients(status.connectedClients())
                 .setRejectedMessages(status.rejectedMessages())
+                .addAllState(StateFigures.encode(status))
                 .setSurplusMessages(status.surplusMessages())
                 .setRejoining(status.rejoining().map(at -> at.value() + 1).orElse(0L))
                 .setDurability(status.durability().map(PayloadWriter::code).orElse(0));

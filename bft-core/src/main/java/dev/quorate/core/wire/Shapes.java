@@ -51,7 +51,8 @@ final class Shapes {
             UINT64,
             UINT64,
             UINT32,
-            PACKED_UINT32);
+            PACKED_UINT32,
+            PACKED_UINT64);
 
     static final WireShape SIGNATURE = new WireShape(UINT32, BYTES);
     static final WireShape STABLE_CERTIFICATE = new WireShape(REPEATED_BYTES);

@@ -1,6 +1,7 @@
 package dev.quorate.core.wire;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.MapStatistics;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -226,7 +227,20 @@ final class WireGenerators {
                                         ? Optional.empty()
                                         : Optional.of(new SequenceNumber(Math.min(at[3], MessageCodec.MAX_NUMBER - 1))),
                                 at[0] % 4 == 3 ? Optional.empty() : Optional.of(DURABILITIES.get((int) (at[0] % 4))),
-                                connected.subList(connected.size() / 2, connected.size()))));
+                                connected.subList(connected.size() / 2, connected.size()),
+                                nonce % 2 == 0,
+                                clients % 2 == 0
+                                        ? Optional.empty()
+                                        : Optional.of(new MapStatistics(
+                                                at[0],
+                                                at[1],
+                                                at[2],
+                                                at[3],
+                                                pending,
+                                                clients,
+                                                at[0] / 2,
+                                                at[1] / 2,
+                                                pending % 2 == 0)))));
     }
 
     private static Arbitrary<RequestId> requestIds() {

@@ -302,6 +302,8 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 surplus,
                 status.rejoining(),
                 durability,
-                reports.liars());
+                reports.liars(),
+                reports.fetchingState(),
+                core.service().maps().statistics());
     }
 }

@@ -29,6 +29,7 @@ final class NoticeLog implements Consumer<Notice> {
     private final LongAdder requestsExecuted = new LongAdder();
     private final LongAdder equivocationsSeen = new LongAdder();
     private final LongAdder checkpointStalls = new LongAdder();
+    private volatile boolean fetchingState;
 
     /** @param faulty is told who has lied */
     NoticeLog(Membership membership, Rejections rejections, FaultyPeers faulty) {
@@ -40,6 +41,11 @@ final class NoticeLog implements Consumer<Notice> {
     /** Notices name replicas by their ids in this epoch from now on. */
     void enter(Membership next) {
         membership = next;
+        fetchingState = false;
+    }
+
+    boolean fetchingState() {
+        return fetchingState;
     }
 
     /** The current members that have lied lately, in the order of their ids. */
@@ -109,8 +115,10 @@ final class NoticeLog implements Consumer<Notice> {
 
     private boolean states(Notice notice) {
         if (notice instanceof Notice.StateTransferStarted started) {
+            fetchingState = true;
             log(Level.INFO, notice, "fetches the state at " + started.stable());
         } else if (notice instanceof Notice.StateTransferFinished finished) {
+            fetchingState = false;
             log(Level.INFO, notice, "has the state at " + finished.stable() + ", or executed past it");
         } else if (notice instanceof Notice.FellBehind behind) {
             log(

@@ -84,6 +84,11 @@ public final class ReplicaReports {
         return notices.liars();
     }
 
+    /** Whether a state transfer to this replica is running. */
+    public boolean fetchingState() {
+        return notices.fetchingState();
+    }
+
     public synchronized ReplicaMetrics metrics() {
         return new ReplicaMetrics(
                 rejections.counts(),

@@ -1,7 +1,7 @@
 package dev.quorate.core.smr.execution;
 
+import dev.quorate.core.MapStatistics;
 import dev.quorate.core.map.MapDamagedException;
-import dev.quorate.core.map.MapStatistics;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.message.FetchState;

@@ -1,7 +1,7 @@
-package dev.quorate.core.map;
+package dev.quorate.core;
 
 /**
- * Figures of a replica's map, for its metrics. The counters begin at the replica's start.
+ * Figures of the map of a {@link MapService} at one replica. The counters begin at the replica's start.
  *
  * @param entries at the last checkpoint
  * @param bytes the length of all keys and values at the last checkpoint
