@@ -1,0 +1,65 @@
+package dev.quorate.sample.guide;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Replica;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.Patience;
+import dev.quorate.testing.Ports;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The service on the map of docs/guides/embedding.md works. */
+class BankTest {
+    private final Bank bank = new Bank();
+    private long position;
+
+    @Test
+    void aRefusedTransferChangesNothing() throws Exception {
+        execute("deposit alice 50");
+        execute("transfer alice bob 20");
+        assertThatThrownBy(() -> execute("transfer alice bob 40")).hasMessageContaining("overdrawn");
+        assertThat(execute("list ")).isEqualTo("alice=30 bob=20");
+    }
+
+    private String execute(String text) throws Exception {
+        Bytes bytes = Bytes.wrap(text.getBytes(UTF_8));
+        return new String(bank.execute(new Operation(new ClientId(0), new SequenceNumber(++position), bytes)), UTF_8);
+    }
+
+    @Test
+    void aListHasAtMostAHundredAccountsWithItsPrefix() throws Exception {
+        execute("deposit alice 1");
+        for (int number = 100; number <= 200; number++) {
+            execute("deposit b" + number + " 1");
+        }
+        assertThat(execute("list b")).startsWith("b100=1 ").endsWith(" b199=1");
+        assertThatThrownBy(() -> execute("transfer alice b100 -1")).hasMessageContaining("digits");
+    }
+
+    @Test
+    void aReplicaKeepsTheBankAcrossARestartAndAnswersFastReads(@TempDir Path dir) throws Exception {
+        ClusterFolder.Choices choices =
+                ClusterFolder.Choices.of(Protocol.PBFT).withFastReads(true).withLimits(Patience.limits());
+        ClusterFolder folder = ClusterFolder.create(dir, choices, List.of(Ports.address()), 1);
+        for (String balance : List.of("50", "100")) {
+            try (Replica replica = folder.start(0, new Bank());
+                    BftClient client = folder.connect(replica.cluster(), 0)) {
+                client.invoke("deposit alice 50".getBytes(UTF_8)).join();
+                assertThat(client.read("balance alice".getBytes(UTF_8)).join())
+                        .asString(UTF_8)
+                        .isEqualTo(balance);
+            }
+        }
+    }
+}
