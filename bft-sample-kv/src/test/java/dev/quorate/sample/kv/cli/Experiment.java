@@ -20,10 +20,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What the tests with real processes have in common: how large they are, what they wait for, what they say. */
 final class Experiment {
+    /** What a replica logs if its state is not the one that it should be. */
+    private static final Pattern WRONG_STATE = Pattern.compile("found its state damaged|diverged at");
+
     private static final Duration ROUND = Duration.ofMillis(500);
 
     private Experiment() {}
@@ -172,6 +176,13 @@ final class Experiment {
                 }
             }
         }
+    }
+
+    /** The lines in which a replica, in any of its runs, has logged that its state was wrong. */
+    static List<String> wrongStates(LocalCluster cluster, ReplicaId replica) throws IOException {
+        return Files.readAllLines(cluster.log(replica)).stream()
+                .filter(WRONG_STATE.asPredicate())
+                .toList();
     }
 
     /** Memory of a process that is in use, in KiB, as Linux counts it; -1 where it cannot be told. */

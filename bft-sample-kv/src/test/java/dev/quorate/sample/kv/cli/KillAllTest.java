@@ -1,5 +1,7 @@
 package dev.quorate.sample.kv.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
@@ -11,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,11 +41,41 @@ class KillAllTest {
     @ParameterizedTest
     @MethodSource("dev.quorate.sample.kv.cli.Experiment#pbftOrBoth")
     void c2AllAreKilledAtOnceAndNothingAcknowledgedIsLostOrExecutedTwice(Protocol protocol) throws Exception {
-        run(protocol, "all killed", (cluster, writers) -> {
-            List<ReplicaId> all = ids(cluster);
-            kill(cluster, all);
-            startAndAwaitService(cluster, writers, all);
-        });
+        run(protocol, "all killed", this::killAll);
+    }
+
+    /** Other clients overwrite large values, so that the kills meet checkpoints that write and delete many nodes. */
+    @ParameterizedTest
+    @MethodSource("dev.quorate.sample.kv.cli.Experiment#pbftOrBoth")
+    void allAreKilledWhileTheirMapsChange(Protocol protocol) throws Exception {
+        FilledEntries entries = new FilledEntries(Experiment.size("kv.test.killall.mib", 4));
+        AtomicBoolean goesOn = new AtomicBoolean(true);
+        try (LocalCluster cluster = Experiment.start(plan(protocol));
+                Writers writers = Writers.start(cluster, CLIENTS);
+                Load load = Load.connect(cluster, 2, 4)) {
+            entries.put(load.client(0));
+            FutureTask<Boolean> overwrites = new FutureTask<>(() -> {
+                load.putWhile(goesOn::get, 4 << 10, 1000);
+                return true;
+            });
+            new Thread(overwrites).start();
+            try {
+                rounds(protocol, "all killed while their maps change", cluster, writers, this::killAll);
+            } finally {
+                goesOn.set(false);
+            }
+            overwrites.get();
+            entries.check(load.client(0));
+            for (ReplicaId id : ids(cluster)) {
+                Experiment.awaitCaughtUp(cluster, load.client(0).bft(), id);
+                assertThat(Experiment.wrongStates(cluster, id)).isEmpty();
+            }
+        }
+    }
+
+    private void killAll(LocalCluster cluster, Writers writers) throws IOException, InterruptedException {
+        kill(cluster, ids(cluster));
+        startAndAwaitService(cluster, writers, ids(cluster));
     }
 
     @ParameterizedTest
@@ -93,31 +127,39 @@ class KillAllTest {
         void run(LocalCluster cluster, Writers writers) throws Exception;
     }
 
-    private void run(Protocol protocol, String what, Round round) throws Exception {
-        int replicas = ProtocolName.smallestCluster(protocol);
+    private static LocalCluster.Plan plan(Protocol protocol) {
         // None of them lives long enough for the optimising compiler.
-        LocalCluster.Plan plan = LocalCluster.Plan.of(protocol, replicas, CLIENTS, ReplicaProcess.QUICK_START);
-        try (LocalCluster cluster = Experiment.start(plan);
+        return LocalCluster.Plan.of(
+                protocol, ProtocolName.smallestCluster(protocol), CLIENTS, ReplicaProcess.QUICK_START);
+    }
+
+    private void run(Protocol protocol, String what, Round round) throws Exception {
+        try (LocalCluster cluster = Experiment.start(plan(protocol));
                 Writers writers = Writers.start(cluster, CLIENTS)) {
-            for (int i = 0; i < ROUNDS; i++) {
-                writers.awaitMore(WRITES_BETWEEN);
-                Thread.sleep(random.nextInt(MAX_PAUSE_MILLIS));
-                round.run(cluster, writers);
-            }
-            writers.awaitMore(WRITES_BETWEEN);
-            writers.stopAndCheck();
-            outages.sort(null);
-            Experiment.say(
-                    "%s, %s: %d rounds, %d clients, %d writes acknowledged, none lost, none executed twice;"
-                            + " an answer again after %.1f s, at most %.1f s",
-                    protocol.configName(),
-                    what,
-                    ROUNDS,
-                    CLIENTS,
-                    writers.acknowledged(),
-                    Experiment.median(outages) / 1e9,
-                    Experiment.millis(outages.get(outages.size() - 1)) / 1000);
+            rounds(protocol, what, cluster, writers, round);
         }
+    }
+
+    private void rounds(Protocol protocol, String what, LocalCluster cluster, Writers writers, Round round)
+            throws Exception {
+        for (int i = 0; i < ROUNDS; i++) {
+            writers.awaitMore(WRITES_BETWEEN);
+            Thread.sleep(random.nextInt(MAX_PAUSE_MILLIS));
+            round.run(cluster, writers);
+        }
+        writers.awaitMore(WRITES_BETWEEN);
+        writers.stopAndCheck();
+        outages.sort(null);
+        Experiment.say(
+                "%s, %s: %d rounds, %d clients, %d writes acknowledged, none lost, none executed twice;"
+                        + " an answer again after %.1f s, at most %.1f s",
+                protocol.configName(),
+                what,
+                ROUNDS,
+                CLIENTS,
+                writers.acknowledged(),
+                Experiment.median(outages) / 1e9,
+                Experiment.millis(outages.get(outages.size() - 1)) / 1000);
     }
 
     private static List<ReplicaId> ids(LocalCluster cluster) {

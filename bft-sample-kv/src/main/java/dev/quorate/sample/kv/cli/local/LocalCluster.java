@@ -114,11 +114,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The same from a folder of its own. */
     public void start(ReplicaId id, KvFolder own) throws IOException {
-        ReplicaProcess replica = ReplicaProcess.start(
-                plan.javaOptions, own, id, plan.durability, folder.path().resolve("replica-" + id.value() + ".log"));
+        ReplicaProcess replica = ReplicaProcess.start(plan.javaOptions, own, id, plan.durability, log(id));
         synchronized (replicas) {
             replicas.put(id, replica);
         }
+    }
+
+    /** The file with the output of all runs of a replica. */
+    public Path log(ReplicaId id) {
+        return folder.path().resolve("replica-" + id.value() + ".log");
     }
 
     public ReplicaProcess replica(ReplicaId id) {
