@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli;
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
@@ -11,15 +12,17 @@ import dev.quorate.core.message.StatePart;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.storage.FileStore;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 class KilledFetcherTest {
     private static final FilledEntries ENTRIES = new FilledEntries(Experiment.size("kv.test.fetcher.mib", 96));
     private static final int KILLS = 5;
+    private static final int HISTORY_BYTES = 1 << 20;
     private static final int CLIENTS = 2;
     private static final ReplicaId LIAR = new ReplicaId(1);
     private static final ReplicaId FETCHER = new ReplicaId(3);
@@ -43,8 +47,9 @@ class KilledFetcherTest {
 
     @Test
     void aKilledFetcherResumesAlthoughASourceLies() throws Exception {
+        LocalCluster.Plan plan = Experiment.plan(Protocol.PBFT, Experiment.javaOptions(), CLIENTS);
         try (LocalCluster cluster =
-                Experiment.create(Experiment.plan(Protocol.PBFT, Experiment.javaOptions(), CLIENTS))) {
+                Experiment.create(plan.with(plan.choices().limits().with(Limit.HISTORY_BYTES, HISTORY_BYTES)))) {
             Experiment.keepIfAsked(cluster);
             try {
                 run(cluster);
@@ -62,6 +67,10 @@ class KilledFetcherTest {
         try (Writers writers = Writers.start(cluster, CLIENTS)) {
             KvClient client = writers.client(0);
             ENTRIES.put(client);
+            // Otherwise the fetcher would get the few bytes of those operations, and generate the entries itself.
+            for (int sent = 0; sent <= HISTORY_BYTES; sent += KvLimits.MAX_VALUE_BYTES) {
+                client.noop(Bytes.wrap(new byte[KvLimits.MAX_VALUE_BYTES]), 0).get();
+            }
             long filledAt = running.get(0).status().executed().value();
             eventually()
                     .until(() -> running.stream()
@@ -75,12 +84,12 @@ class KilledFetcherTest {
                 cluster.replica(FETCHER).kill();
                 cluster.replica(FETCHER).awaitEnd();
             }
-            long before = sources.bytes.get();
+            sources.forgetNodes();
             cluster.start(FETCHER);
             Experiment.awaitCaughtUp(cluster, client.bft(), FETCHER);
-            long last = sources.bytes.get() - before;
+            long last = sources.distinctBytes.get();
             Experiment.say(
-                    "a map of %d MiB, %d kills, %d false parts: %d MiB were sent, %d of them after the last kill",
+                    "a map of %d MiB, %d kills, %d false parts: %d MiB were sent, and %d MiB of nodes were still missing after the last kill",
                     ENTRIES.mib(), KILLS, sources.lies.get(), sources.bytes.get() >> 20, last >> 20);
 
             assertThat(sources.lies).hasPositiveValue();
@@ -109,13 +118,18 @@ class KilledFetcherTest {
 
     /** Counts the nodes that correct sources send to the fetcher, and falsifies those of the liar just before they leave. */
     private static final class Sources implements ReplicaObserver {
-        private final Set<NodeId> sent = ConcurrentHashMap.newKeySet();
+        private final Set<NodeId> sent = new HashSet<>();
         private final AtomicLong bytes = new AtomicLong();
         private final AtomicLong distinctBytes = new AtomicLong();
         private final AtomicLong lies = new AtomicLong();
 
+        synchronized void forgetNodes() {
+            sent.clear();
+            distinctBytes.set(0);
+        }
+
         @Override
-        public void applied(ReplicaId self, Effect effect) {
+        public synchronized void applied(ReplicaId self, Effect effect) {
             if (!(effect instanceof Effect.Send send
                             && send.to().equals(FETCHER)
                             && send.message().message() instanceof StatePart part)

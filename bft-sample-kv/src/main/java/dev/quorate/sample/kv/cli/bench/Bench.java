@@ -83,6 +83,9 @@ record Bench(
                     .flatMap(cluster ->
                             config.replicas().stream().map(replica -> BenchFootprint.of(cluster, replica.id())))
                     .toList();
+            if (recovery && state.isPresent()) {
+                BenchState.displaceFills(connected.get(0), timeout);
+            }
             return new Outcome(
                     List.copyOf(results),
                     footprints,

@@ -8,6 +8,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.KvOperation.Fill;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -81,6 +82,18 @@ record BenchState(int mib, int entryBytes) {
             Thread.sleep(POLL_MILLIS);
         }
         throw CliException.failure("a replica has stopped or fallen behind while the store was filled");
+    }
+
+    /**
+     * Pushes the fills out of the replicas' history of batches. Otherwise a replica with an empty store would fetch those few bytes
+     * and generate the state itself, which no replica of a real store can.
+     */
+    static void displaceFills(KvClient client, Duration timeout) throws InterruptedException {
+        Bytes padding = Bytes.wrap(new byte[KvLimits.MAX_VALUE_BYTES]);
+        int historyBytes = client.bft().cluster().limits().get(Limit.HISTORY_BYTES);
+        for (long sent = 0; sent <= historyBytes; sent += padding.length()) {
+            KvClient.await(client.noop(padding, 0), timeout);
+        }
     }
 
     /** Puts {@code value} beside a random entry. To overwrite the entry would change the size of the state. */
