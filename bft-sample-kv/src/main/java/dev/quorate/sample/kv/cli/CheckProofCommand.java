@@ -59,8 +59,10 @@ final class CheckProofCommand implements Callable<Integer> {
         if (Files.isDirectory(file)) {
             throw CliException.mistake(Text.quote(file) + " is a folder; name the cluster first, and then the proof");
         }
-        try {
-            StateProof proof = StateProof.read(file);
+        if (Files.notExists(file)) {
+            throw CliException.mistake("there is no proof " + Text.quote(file));
+        }
+        try { StateProof proof = StateProof.read(file);
             return ProvenRange.check(proof, ProofOptions.configuration(cluster));
         } catch (InvalidProofException e) {
             throw CliException.mistake(Text.quote(file) + ": " + e.getMessage(), e);

@@ -62,6 +62,9 @@ final class ProofOptions {
 
     /** A slip of the hand must not cost a key or the configuration. */
     private void requireReplaceable() throws IOException {
+        if (Files.isDirectory(file) || Files.notExists(file.toAbsolutePath().getParent())) {
+            throw CliException.mistake("cannot write " + Text.quote(file) + ": name a file in a folder that exists");
+        }
         if (Files.isRegularFile(file) && Files.size(file) > 0) {
             try (InputStream in = Files.newInputStream(file)) {
                 if (!Arrays.equals(in.readNBytes(BEGINNING.length), BEGINNING)) {
