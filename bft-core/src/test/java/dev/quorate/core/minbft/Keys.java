@@ -32,8 +32,10 @@ final class Keys {
 
     /** The client's request with that number, in one epoch. */
     Verified<Request> request(ClusterConfig config, long number, Bytes operation) {
-        return cluster.in(config)
-                .clientSealer(0)
-                .seal(new Request(new RequestId(new ClientId(0), 1, number), operation));
+        return request(config, new Request(new RequestId(new ClientId(0), 1, number), operation));
+    }
+
+    Verified<Request> request(ClusterConfig config, Request request) {
+        return cluster.in(config).clientSealer(0).seal(request);
     }
 }

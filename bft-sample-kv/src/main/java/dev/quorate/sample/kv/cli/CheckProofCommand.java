@@ -62,7 +62,8 @@ final class CheckProofCommand implements Callable<Integer> {
         if (Files.notExists(file)) {
             throw CliException.mistake("there is no proof " + Text.quote(file));
         }
-        try { StateProof proof = StateProof.read(file);
+        try {
+            StateProof proof = StateProof.read(file);
             return ProvenRange.check(proof, ProofOptions.configuration(cluster));
         } catch (InvalidProofException e) {
             throw CliException.mistake(Text.quote(file) + ": " + e.getMessage(), e);

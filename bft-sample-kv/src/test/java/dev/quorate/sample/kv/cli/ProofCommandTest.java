@@ -30,10 +30,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Proofs from real clusters in this process. */
 class ProofCommandTest {
@@ -63,13 +62,15 @@ class ProofCommandTest {
         }
     }
 
-    /** An interrupted thread does not wait for a last checkpoint. */
     @AfterEach
-    void stop() {
-        for (Replica replica : replicas.values()) {
-            Thread.currentThread().interrupt();
-            replica.close();
-        }
+    void stopAll() {
+        replicas.values().forEach(ProofCommandTest::stop);
+    }
+
+    /** An interrupted thread does not wait for a last checkpoint. */
+    private static void stop(Replica replica) {
+        Thread.currentThread().interrupt();
+        replica.close();
         Thread.interrupted();
     }
 
@@ -91,9 +92,18 @@ class ProofCommandTest {
         return lines.subList(1, lines.size());
     }
 
-    @ParameterizedTest
-    @CsvSource({"PBFT, 4", "MINBFT, 3"})
-    void aProofCoversTheLastWriteAndOutlivesAChangeOfMembers(Protocol protocol, int n) throws Exception {
+    @Test
+    void aProofCoversTheLastWriteAndOutlivesChangesInMinBft() throws Exception {
+        aProofCoversTheLastWriteAndOutlivesChanges(Protocol.MINBFT, 3);
+    }
+
+    @Tag("long")
+    @Test
+    void aProofCoversTheLastWriteAndOutlivesChangesInPbft() throws Exception {
+        aProofCoversTheLastWriteAndOutlivesChanges(Protocol.PBFT, 4);
+    }
+
+    private void aProofCoversTheLastWriteAndOutlivesChanges(Protocol protocol, int n) throws Exception {
         create(protocol, n);
         start(IntStream.range(0, n).toArray());
         try (KvClient kv = folder.connect(folder.config(), 0)) {
@@ -120,7 +130,10 @@ class ProofCommandTest {
         assertThat(shown(0, founding)).contains("value: red");
         assertThat(shown(0, dir)).contains("value: red");
 
+        stop(replicas.remove(replicas.get(0).status().primary().value()));
+        ends(0, "put", dir, "color", "green");
         ends(0, "get", dir, "color", "--proof", proof, "--since", dir);
+        assertThat(shown(0, dir)).contains("value: green");
         assertThat(ends(2, "check-proof", founding, proof).err()).contains("has no handovers");
     }
 
@@ -146,7 +159,8 @@ class ProofCommandTest {
 
         assertThat(ends(2, "scan", dir, "z", "a", "--proof", proof).err()).contains("the range is empty");
         assertThat(ends(2, "get", dir, "a", "--proof", founding).err()).contains("exists and is not a proof");
-        assertThat(ends(2, "get", dir, "a", "--proof", proof + "-folder/a").err()).contains("a folder that exists");
+        assertThat(ends(2, "get", dir, "a", "--proof", proof + "-folder/a").err())
+                .contains("a folder that exists");
         assertThat(ends(2, "check-proof", dir, proof + "s").err()).contains("there is no proof");
         assertThat(ends(2, "get", dir, "a", "--since", founding).err()).contains("needs --proof");
         assertThat(ends(2, "check-proof", proof, founding).err()).contains("not a proof");
