@@ -107,7 +107,7 @@ final class Run {
                 || (cluster.config().epoch().number() > changes && replicasCatchUp());
     }
 
-    /** Replicas that have diverged repair their state, and those that have lost their store rejoin. */
+    /** Replicas that have diverged or were damaged repair their state, and those that have lost their store rejoin. */
     private boolean convalescentsRecover() {
         SequenceNumber stable = core().stream()
                 .flatMap(replica -> replica.status().stream())
@@ -121,7 +121,10 @@ final class Run {
 
     private static boolean hasRecovered(SimReplica replica, SequenceNumber stable) {
         ProtocolStatus status = replica.status().orElseThrow();
-        return !replica.health().needsRepair(stable)
+        // Before the first stable checkpoint there is no state to fetch.
+        boolean needsMap = stable.isAfter(SequenceNumber.ZERO) && replica.map().needsRepair();
+        return !needsMap
+                && !replica.health().needsRepair(stable)
                 && status.rejoining().isEmpty()
                 && !stable.isAfter(status.executed());
     }

@@ -279,6 +279,9 @@ final class SimCluster implements Operator.Machines {
     private void addSingle(ReplicaId id, Function<ClusterConfig, Outbox> outbox, boolean correct) {
         SimReplica replica = new SimReplica(world, id, 0, outbox, correct);
         replica.setClockRate(id.value() < plan.replicas() ? plan.clockRates().get(id.value()) : 1);
+        if (plan.service().map().filter(map -> map.inMemory().contains(id)).isPresent()) {
+            replica.keepNothing();
+        }
         replicas.put(id, replica);
         world.network().attach(replica.peer(), replica);
     }

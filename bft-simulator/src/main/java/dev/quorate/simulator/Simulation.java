@@ -3,7 +3,7 @@ package dev.quorate.simulator;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.PredictingService;
+import dev.quorate.core.MapService;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.Bytes;
@@ -18,17 +18,14 @@ import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.fault.Hardships;
+import dev.quorate.simulator.fault.MapRuns;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.fault.Strategies;
 import dev.quorate.simulator.fault.Swarm;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.CoreFactory;
-import dev.quorate.simulator.node.ErraticPredictor;
-import dev.quorate.simulator.node.ErraticService;
-import dev.quorate.simulator.node.LargeState;
 import dev.quorate.simulator.node.Members;
-import dev.quorate.simulator.node.PaddedResults;
 import dev.quorate.simulator.node.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +66,7 @@ public final class Simulation {
     private OptionalInt replicas = OptionalInt.empty();
     private boolean manyChanges;
     private boolean mild;
+    private boolean onMap;
     private String signatureScheme = SimulatedSignatures.NAME;
     private Reduction reduction = Reduction.NONE;
     private CoreFactory cores = CoreFactory.PRODUCTION;
@@ -162,10 +160,24 @@ public final class Simulation {
 
     /**
      * Leaves out the hardships: unusual limits, a network that stays slow or broken, faults of the service, faults at
-     * protocol events, and strategies. The rest of each seed's plan stays the same.
+     * protocol events, strategies, and maps that were not asked for. The rest of each seed's plan stays the same.
      */
     public Simulation mild() {
         this.mild = true;
+        return this;
+    }
+
+    /**
+     * Has the simulator's own service run on a map in every run, and not only in some. A service of your own runs on a map if it
+     * is a {@link MapService}.
+     *
+     * @throws IllegalStateException unless this simulation comes from {@link #ofRegisters}
+     */
+    public Simulation onMap() {
+        if (!isCommand) {
+            throw new IllegalStateException("onMap is for ofRegisters: to simulate your own map, extend MapService");
+        }
+        this.onMap = true;
         return this;
     }
 
@@ -202,8 +214,13 @@ public final class Simulation {
     /** The plan of the run of a seed. */
     public RunPlan plan(long seed) {
         RunPlan plan = Swarm.plan(new Seed(seed), protocol, signatureScheme, replicas, manyChanges);
-        return reduction.apply(
-                mild ? plan : Hardships.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand));
+        if (!mild) {
+            plan = Hardships.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand);
+        }
+        boolean hasMap = isCommand
+                ? onMap || (!mild && MapRuns.isDrawn(new Seed(seed), plan))
+                : services.get() instanceof MapService;
+        return reduction.apply(hasMap ? MapRuns.add(new Seed(seed), plan, isCommand, mild) : plan);
     }
 
     /** Runs one seed. */
@@ -246,7 +263,13 @@ public final class Simulation {
                 plan.limits(),
                 plan.fastReads());
         Members members = new Members(withClients(all.config(), atFirst), all.replicas(), all.clients());
-        return new World(seed, members, plan.timing(), keyring, () -> service(plan), new Journal(KEPT_EVENTS));
+        return new World(
+                seed,
+                members,
+                plan.timing(),
+                keyring,
+                new RunServices(services, plan)::forReplica,
+                new Journal(KEPT_EVENTS));
     }
 
     /** The configuration with so many of its clients. */
@@ -262,38 +285,18 @@ public final class Simulation {
                 config.usig());
     }
 
-    /** The service as a replica runs it. */
-    private ReplicatedService service(RunPlan plan) {
-        ReplicatedService service = faultless(plan);
-        if (plan.stateParts() > 0 && !(service instanceof PredictingService)) {
-            service = new LargeState(service, plan.stateParts());
-        }
-        if (plan.service().predicts()) {
-            return new ErraticPredictor(
-                    service, plan.service().freezes(), plan.limits().get(Limit.MAX_PREDICTION_BYTES));
-        }
-        return plan.service().erratic()
-                ? new ErraticService(service, plan.service().freezes())
-                : service;
-    }
-
-    /** The service whose results the checkers expect. */
-    private ReplicatedService faultless(RunPlan plan) {
-        int padding = plan.service().maxPaddingBytes();
-        return padding > 0 ? new PaddedResults(services.get(), padding) : services.get();
-    }
-
     private List<Checker> checkers(World world, RunPlan plan) {
         Set<ClientId> correct = new TreeSet<>();
         for (int i = 0; i < plan.clients().size(); i++) {
             correct.add(new ClientId(i));
         }
+        Supplier<ReplicatedService> faultless = new RunServices(services, plan)::faultless;
         List<Checker> checkers = new ArrayList<>(Invariants.of(world.members().config(), correct));
         checkers.add(new CallOrderChecker(operation -> plan.fastReads() && reads.test(operation)));
-        checkers.add(new ReplayChecker(() -> faultless(plan), plan.limits(), words));
+        checkers.add(new ReplayChecker(faultless, plan.limits(), words));
         if (keys.isPresent() && (plan.byzantineClients() + plan.newClients() == 0 || faultyOperations.isPresent())) {
             checkers.add(new LinearizabilityChecker<>(
-                    new ServiceModel(() -> faultless(plan), plan.limits().get(Limit.MAX_RESULT_BYTES), keys.get())));
+                    new ServiceModel(faultless, plan.limits().get(Limit.MAX_RESULT_BYTES), keys.get())));
         }
         return checkers;
     }
@@ -341,6 +344,9 @@ public final class Simulation {
         }
         if (mild) {
             command.append(" --mild");
+        }
+        if (onMap) {
+            command.append(" --map");
         }
         if (!plan.signatureScheme().equals(SimulatedSignatures.NAME)) {
             command.append(" --signatures ").append(plan.signatureScheme());

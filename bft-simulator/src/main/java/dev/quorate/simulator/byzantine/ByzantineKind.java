@@ -30,6 +30,10 @@ public enum ByzantineKind {
     LIES_ABOUT_TIME,
     /** Sends whatever it can assemble from signed, old and forged parts. */
     IMPROVISES,
+
+    /** Only in runs on a map. */
+    LIES_ABOUT_NODES,
+
     /** These are for MinBFT only. */
     BREAKS_ORDER,
     VOTES_OUT_OF_TURN,
@@ -104,6 +108,7 @@ public enum ByzantineKind {
             case DAWDLES -> new Meddling.Dawdle(random.pick(List.of(0.5, 0.8, 0.95)));
             case LIES_IN_STATE -> new Lies.InState(random.chance(0.2), random.chance(0.5));
             case TRICKLES_STATE -> new Lies.TrickleState();
+            case LIES_ABOUT_NODES -> new NodeLies(random.pick(List.of(0.3, 1.0)));
             case LIES_ABOUT_TIME -> new Repropose(false, true);
             case IMPROVISES -> new Improvise(random.pick(List.of(0.02, 0.1, 0.5)));
             case BREAKS_ORDER -> new UsigLies.BreakOrder(random.pick(List.of(0.05, 0.3, 1.0)));

@@ -131,7 +131,7 @@ final class Lies {
         private static StatePart forge(StatePart part, ReplicaId self) {
             byte[] made = new byte[Math.max(Digest.LENGTH, part.content().length())];
             new Randomness(part.sequenceNumber().value() * 31 + part.part()).nextBytes(made);
-            return new StatePart(self, part.sequenceNumber(), part.part(), Bytes.wrap(made));
+            return new StatePart(self, part.sequenceNumber(), part.part(), Bytes.wrap(made), part.nodes());
         }
     }
 

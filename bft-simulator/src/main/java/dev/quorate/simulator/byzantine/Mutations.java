@@ -113,6 +113,10 @@ final class Mutations {
             return new FetchBatch(sender, near(f.sequenceNumber(), random), digest(random));
         } else if (message instanceof BatchBody b) {
             return new BatchBody(sender, near(b.sequenceNumber(), random), b.batch());
+        } else if (message instanceof FetchState f && !f.nodes().isEmpty()) {
+            return NodeLies.request(f, sender, random);
+        } else if (message instanceof StatePart p && !p.nodes().isEmpty()) {
+            return NodeLies.answer(p, sender, random);
         } else if (message instanceof FetchState f) {
             return new FetchState(sender, near(f.sequenceNumber(), random), random.below(5));
         } else if (message instanceof StatePart p) {
@@ -204,9 +208,9 @@ final class Mutations {
         } else if (message instanceof BatchBody b) {
             return new BatchBody(sender, b.sequenceNumber(), b.batch());
         } else if (message instanceof FetchState f) {
-            return new FetchState(sender, f.sequenceNumber(), f.part());
+            return new FetchState(sender, f.sequenceNumber(), f.part(), f.nodes());
         } else if (message instanceof StatePart p) {
-            return new StatePart(sender, p.sequenceNumber(), p.part(), p.content());
+            return new StatePart(sender, p.sequenceNumber(), p.part(), p.content(), p.nodes());
         } else if (message instanceof Reply r) {
             return new Reply(sender, r.view(), r.request(), r.answer());
         } else if (message instanceof ReadReply r) {

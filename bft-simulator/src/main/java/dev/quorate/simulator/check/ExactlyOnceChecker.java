@@ -4,16 +4,21 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Requests execute exactly once, in the order of their session, whose first number is
  * 1. The replicas see to that for faulty clients' requests too.
  *
  * <p>A replica starts over when it restarts, so what counts is the position: no request has two, and no replica
- * executes a position again unless it restarted.
+ * executes a position again unless it restarted or has repaired its map.
  */
 public final class ExactlyOnceChecker implements Checker {
 
@@ -22,6 +27,10 @@ public final class ExactlyOnceChecker implements Checker {
     private final Map<RequestId, Observation.Executed> executedAt = new HashMap<>();
     private final Map<Session, RequestId> lastOfSession = new HashMap<>();
     private final Map<ReplicaId, SequenceNumber> lastExecuted = new HashMap<>();
+
+    /** The replicas that have found their map damaged, and have not installed a state since. */
+    private final Set<ReplicaId> damaged = new HashSet<>();
+
     private SequenceNumber highest = SequenceNumber.ZERO;
 
     @Override
@@ -30,6 +39,14 @@ public final class ExactlyOnceChecker implements Checker {
             lastExecuted.remove(restarted.replica());
         } else if (observation instanceof Observation.Executed executed) {
             return executed(executed);
+        } else if (observation instanceof Observation.Applied applied
+                && applied.effect() instanceof Effect.Report report
+                && report.notice() instanceof Notice.StateDamaged) {
+            damaged.add(applied.replica());
+        } else if (observation instanceof Observation.Handled handled
+                && handled.event() instanceof Event.StateInstalled
+                && damaged.remove(handled.replica())) {
+            lastExecuted.remove(handled.replica());
         }
         return Optional.empty();
     }

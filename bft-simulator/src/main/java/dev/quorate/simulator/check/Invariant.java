@@ -21,6 +21,7 @@ public enum Invariant {
     NO_HALT,
     SURVIVES_INPUT,
     MEMORY,
+    WHOLE_MAPS,
 
     // Evidence
     MAKES_VALID,

@@ -104,6 +104,9 @@ public sealed interface Observation {
     /** A correct replica goes on as if its state as of {@code sequenceNumber} were durable. */
     record StateKept(long atNanos, ReplicaId replica, SequenceNumber sequenceNumber) implements Observation {}
 
+    /** A correct replica's engine has the map of a checkpoint. {@link StateKept} follows. */
+    record MapStored(long atNanos, ReplicaId replica, SequenceNumber sequenceNumber) implements Observation {}
+
     /**
      * A correct client was asked for an operation.
      *

@@ -16,7 +16,7 @@ public final class Words {
     }
 
     /** The first few of these, and how many more there are. */
-    static String some(List<?> items) {
+    public static String some(List<?> items) {
         String listed = items.stream().limit(LISTED).map(Object::toString).collect(Collectors.joining(", "));
         int more = items.size() - LISTED;
         return "[" + listed + (more > 0 ? ", and " + more + " more" : "") + "]";

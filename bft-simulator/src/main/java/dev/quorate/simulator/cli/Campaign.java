@@ -39,7 +39,9 @@ final class Campaign {
             result = simulations.get().run(seed);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             RunPlan plan = simulations.get().plan(seed);
-            String run = plan.protocol().configName() + (plan.hastyOperator() ? " --changes" : "");
+            String run = plan.protocol().configName()
+                    + (plan.hastyOperator() ? " --changes" : "")
+                    + (plan.service().map().isPresent() ? " --map" : "");
             throw new IllegalStateException("the simulator itself failed at seed " + seed + " of " + run + ": " + e, e);
         }
         boolean goesOn = add(seed, result);

@@ -46,6 +46,9 @@ final class CampaignCommand implements Callable<Integer> {
     @Option(names = "--jobs", paramLabel = "N", description = "How many runs at a time (default: one a processor).")
     private Integer jobs;
 
+    @Option(names = "--map", description = "Run the service on a map in every run, not only in some.")
+    private boolean map;
+
     @Spec
     private CommandSpec spec;
 
@@ -62,7 +65,8 @@ final class CampaignCommand implements Callable<Integer> {
             throw new CommandLine.ParameterException(spec.commandLine(), "--minutes must be above 0");
         }
         for (Protocol protocol : Protocol.values()) {
-            Supplier<Simulation> plain = () -> Simulation.ofRegisters().protocol(protocol);
+            Supplier<Simulation> plain =
+                    () -> (map ? Simulation.ofRegisters().onMap() : Simulation.ofRegisters()).protocol(protocol);
             parts.add(new Part(protocol.configName(), new Campaign(plain, this::ran)));
             parts.add(new Part(
                     protocol.configName() + " --changes",

@@ -60,8 +60,12 @@ public final class Main implements Callable<Integer> {
 
     @Option(
             names = "--mild",
-            description = "Leave out unusual limits, lasting network faults, service faults and triggered faults.")
+            description =
+                    "Leave out unusual limits, lasting network faults, service faults, triggered faults and maps.")
     private boolean mild;
+
+    @Option(names = "--map", description = "Run the service on a map in every run, not only in some.")
+    private boolean map;
 
     @Option(
             names = "--signatures",
@@ -168,6 +172,9 @@ public final class Main implements Callable<Integer> {
         }
         if (mild) {
             simulation.mild();
+        }
+        if (map) {
+            simulation.onMap();
         }
         return replicas == null ? simulation : simulation.replicas(replicas);
     }

@@ -30,6 +30,7 @@ public final class SimulatedDisk implements Disk {
     private int boots;
     private boolean locked;
     private long operations;
+    private long syncs;
     private long crashAt = NEVER;
     private boolean dead;
 
@@ -49,6 +50,11 @@ public final class SimulatedDisk implements Disk {
     /** How many operations that change something there have been. */
     public long operations() {
         return operations;
+    }
+
+    /** How often a file was synced with success. */
+    public long syncs() {
+        return syncs;
     }
 
     /** Lets the process end in the middle of an operation, counted from now, 0 for the next one. */
@@ -324,6 +330,7 @@ public final class SimulatedDisk implements Disk {
                 throw new IOException("the disk is broken");
             }
             content.sync();
+            syncs++;
         }
 
         @Override

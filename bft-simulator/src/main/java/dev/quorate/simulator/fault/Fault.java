@@ -21,7 +21,7 @@ import java.util.Optional;
  *     piled up; for {@link Kind#CRASH} how many milliseconds pass between one replica's start and the next one's; for {@link Kind#TORN_WRITE} and {@link Kind#FAILING_DISK} how many writes or syncs still
  *     go well; for {@link Kind#FULL_DISK} how many bytes there is still room for; for {@link Kind#DIVERGENCE} and
  *     {@link Kind#WRONG_PREDICTIONS} which {@link ErraticService.Corruption} or {@link ErraticPredictor.Outlook};
- *     for {@link Kind#POWER_FAILURE}
+ *     for {@link Kind#DAMAGED_MAP} which {@link dev.quorate.simulator.node.MapDamage}; for {@link Kind#POWER_FAILURE}
  *     at which disk operation of the next start the power fails again, or 0; else of no meaning
  * @param trigger the event at which it begins; empty if it begins at {@code atNanos}
  */
@@ -80,7 +80,10 @@ public record Fault(
         /** The state of the replicas' services goes wrong, which counts among the {@code f}. */
         DIVERGENCE("divergence"),
         /** The replicas' services predict and judge wrongly. */
-        WRONG_PREDICTIONS("wrong predictions");
+        WRONG_PREDICTIONS("wrong predictions"),
+
+        /** The engines of the replicas' maps lose or change records, which counts among the {@code f}. */
+        DAMAGED_MAP("damaged map");
 
         private final String words;
 
@@ -118,11 +121,12 @@ public record Fault(
                         POWER_FAILURE,
                         HUNG_SERVICE,
                         DIVERGENCE,
-                        WRONG_PREDICTIONS -> false;
+                        WRONG_PREDICTIONS,
+                        DAMAGED_MAP -> false;
             };
         }
 
-        /** Whether only {@link LastingFaults} or {@link Hardships} draws it. */
+        /** Whether only {@link LastingFaults}, {@link Hardships} or {@link MapRuns} draws it. */
         boolean isDrawnSeparately() {
             return switch (this) {
                 case NARROW_LINKS,
@@ -132,7 +136,8 @@ public record Fault(
                         POWER_FAILURE,
                         HUNG_SERVICE,
                         DIVERGENCE,
-                        WRONG_PREDICTIONS -> true;
+                        WRONG_PREDICTIONS,
+                        DAMAGED_MAP -> true;
                 default -> false;
             };
         }

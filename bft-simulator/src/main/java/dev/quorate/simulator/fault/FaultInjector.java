@@ -5,6 +5,7 @@ import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.ErraticPredictor;
 import dev.quorate.simulator.node.ErraticService;
+import dev.quorate.simulator.node.MapDamage;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import java.time.Duration;
@@ -173,6 +174,11 @@ public final class FaultInjector {
             case DIVERGENCE ->
                 replicas(fault, replica -> replica.health().corrupt(CORRUPTIONS.get(fault.strength() - 1)));
             case WRONG_PREDICTIONS -> setOutlook(fault, WRONG_OUTLOOKS.get(fault.strength() - 1));
+            case DAMAGED_MAP ->
+                replicas(
+                        fault,
+                        replica ->
+                                replica.map().damage(List.of(MapDamage.values()).get(fault.strength() - 1)));
         }
     }
 
@@ -224,7 +230,7 @@ public final class FaultInjector {
             case POWER_FAILURE -> replicas(fault, replica -> powerOn(replica, fault.strength()));
             case CORRUPT_DISK -> replicas(fault, replica -> restart(replica, true));
             case HUNG_SERVICE -> replicas(fault, SimReplica::resumeService);
-            case DIVERGENCE -> {} // The replica has to repair itself.
+            case DIVERGENCE, DAMAGED_MAP -> {} // The replica has to repair itself.
             case WRONG_PREDICTIONS -> setOutlook(fault, ErraticPredictor.Outlook.RIGHT);
             case CRASH_WITHOUT_DISK -> replicas(fault, replica -> restart(replica, false));
             case SLOW_DISK -> replicas(fault, replica -> replica.disk().faults().setSlowness(1));

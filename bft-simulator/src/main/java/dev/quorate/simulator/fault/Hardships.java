@@ -135,13 +135,13 @@ public final class Hardships {
         if (predicts) {
             wrongPredictions();
         }
-        return new ServicePlan(predicts || diverges || freezes, predicts, freezes, padding);
+        return new ServicePlan(predicts || diverges || freezes, predicts, freezes, padding, Optional.empty());
     }
 
     /** Returns whether there are any. */
     private boolean divergences() {
         Randomness random = seed.stream("swarm: divergences");
-        Optional<Peer> victim = random.chance(0.3) ? victim(random) : Optional.empty();
+        Optional<Peer> victim = random.chance(0.3) ? Victims.choose(mild, faulty, random) : Optional.empty();
         for (int times = victim.isPresent() ? random.between(1, 3) : 0; times > 0; times--) {
             diverge(List.of(victim.get()), random);
         }
@@ -176,7 +176,7 @@ public final class Hardships {
     /** Links of one replica that never heal: each fails in one direction, in both, or again and again. */
     private void brokenLinks() {
         Randomness random = seed.stream("swarm: links that stay broken");
-        Optional<Peer> victim = random.chance(0.2) ? victim(random) : Optional.empty();
+        Optional<Peer> victim = random.chance(0.2) ? Victims.choose(mild, faulty, random) : Optional.empty();
         if (victim.isEmpty()) {
             return;
         }
@@ -194,30 +194,6 @@ public final class Hardships {
                 add(Fault.Kind.ONE_WAY_LINK, link, Fault.FOR_EVER, 0, random);
             }
         }
-    }
-
-    /**
-     * A replica that follows the protocol and counts among the f, so that the others remain a working quorum. Empty if
-     * liars and wrong clocks have used up all f.
-     */
-    private Optional<Peer> victim(Randomness random) {
-        List<Peer> counted = new ArrayList<>();
-        List<Peer> honest = new ArrayList<>();
-        for (FaultyReplica replica : faulty) {
-            counted.add(new Peer.OfReplica(replica.id()));
-            if (!replica.nature().lies()) {
-                honest.add(new Peer.OfReplica(replica.id()));
-            }
-        }
-        List<Peer> others = new ArrayList<>(replicas);
-        others.removeAll(counted);
-        long wrongClocks = others.stream().filter(mild::hasWrongClock).count();
-        if (counted.size() + wrongClocks >= mild.protocol().maxFaulty(mild.replicas())) {
-            return honest.isEmpty() ? Optional.empty() : Optional.of(random.pick(honest));
-        }
-        Peer.OfReplica chosen = (Peer.OfReplica) (random.chance(0.3) ? others.get(0) : random.pick(others));
-        faulty.add(new FaultyReplica(chosen.id(), FaultyReplica.Nature.UNRELIABLE, List.of()));
-        return Optional.of(chosen);
     }
 
     /** One replica or more, and often the first primary. */

@@ -3,6 +3,7 @@ package dev.quorate.simulator.fault;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.network.LinkConditions;
@@ -11,6 +12,7 @@ import dev.quorate.simulator.node.NodeTiming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * Everything about a run that is decided before it begins.
@@ -114,6 +116,13 @@ public record RunPlan(
     /** How many replicas there are that are no members at first. */
     public int spares() {
         return changes.stream().mapToInt(PlannedChange::spares).sum();
+    }
+
+    /** The machines of all replicas, the spares last. */
+    List<Peer> machines() {
+        return IntStream.range(0, replicas + spares())
+                .<Peer>mapToObj(number -> new Peer.OfReplica(new ReplicaId(number)))
+                .toList();
     }
 
     /** How many clients there are that are not admitted at first. */

@@ -1,5 +1,7 @@
 package dev.quorate.simulator.fault;
 
+import java.util.Optional;
+
 /**
  * What is unusual about the service of a run.
  *
@@ -7,8 +9,14 @@ package dev.quorate.simulator.fault;
  * @param predicts whether it is a {@link dev.quorate.core.PredictingService}; only an erratic one is
  * @param freezes whether it writes its snapshots while it goes on; only an erratic one does
  * @param maxPaddingBytes up to how many bytes it appends to some results; 0 for none
+ * @param map present if it runs as a {@link dev.quorate.core.MapService}
  */
-public record ServicePlan(boolean erratic, boolean predicts, boolean freezes, int maxPaddingBytes) {
+public record ServicePlan(
+        boolean erratic, boolean predicts, boolean freezes, int maxPaddingBytes, Optional<MapPlan> map) {
     /** The service as it is. */
-    public static final ServicePlan PLAIN = new ServicePlan(false, false, false, 0);
+    public static final ServicePlan PLAIN = new ServicePlan(false, false, false, 0, Optional.empty());
+
+    ServicePlan on(MapPlan plan) {
+        return new ServicePlan(erratic, predicts, freezes, maxPaddingBytes, Optional.of(plan));
+    }
 }

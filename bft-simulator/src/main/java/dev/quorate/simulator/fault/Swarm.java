@@ -54,7 +54,7 @@ public final class Swarm {
             .filter(kind -> !LATER_KINDS.contains(kind) && !MINBFT_KINDS.contains(kind))
             .filter(kind -> !LAST_KINDS.contains(kind) && !LAST_KINDS_OF_MINBFT.contains(kind))
             .filter(kind -> kind != ByzantineKind.USES_OLD_USIG && !kind.isStrategy())
-            .filter(kind -> kind != ByzantineKind.IMPROVISES)
+            .filter(kind -> kind != ByzantineKind.IMPROVISES && kind != ByzantineKind.LIES_ABOUT_NODES)
             .toList();
 
     private final Seed seed;

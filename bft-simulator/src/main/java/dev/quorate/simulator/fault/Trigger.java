@@ -30,7 +30,13 @@ public record Trigger(Moment moment, int occurrence, long delayNanos, boolean hi
         FINISHES_TRANSFER,
         NOTICES_DIVERGENCE,
         EXECUTES_REJOIN,
-        ENTERS_EPOCH
+        ENTERS_EPOCH,
+
+        /** Its engine has the map of a checkpoint, and its store does not have the state yet. */
+        STORES_MAP,
+
+        IMPORTS_NODES,
+        NOTICES_DAMAGE
     }
 
     @Override

@@ -65,6 +65,7 @@ final class TriggeredFaults {
             case SENDS_HANDOVER, ENTERS_EPOCH ->
                 !forgetful.isEmpty() || !plan.changes().isEmpty();
             case NOTICES_DIVERGENCE -> others.stream().anyMatch(fault -> fault.kind() == Fault.Kind.DIVERGENCE);
+            case STORES_MAP, IMPORTS_NODES, NOTICES_DAMAGE -> false; // MapRuns draws these.
             default -> true;
         };
     }

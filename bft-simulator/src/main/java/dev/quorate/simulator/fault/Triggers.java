@@ -2,6 +2,7 @@ package dev.quorate.simulator.fault;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.MessageType;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.check.Observation;
@@ -36,6 +37,7 @@ final class Triggers {
             Notice.StateTransferStarted.class, Moment.STARTS_TRANSFER,
             Notice.StateTransferFinished.class, Moment.FINISHES_TRANSFER,
             Notice.Diverged.class, Moment.NOTICES_DIVERGENCE,
+            Notice.StateDamaged.class, Moment.NOTICES_DAMAGE,
             Notice.RejoinExecuted.class, Moment.EXECUTES_REJOIN);
 
     private static final class Armed {
@@ -76,6 +78,11 @@ final class Triggers {
             reached(SENDING.get(said.message().message().type()), said.replica());
         } else if (observation instanceof Observation.InEpoch entered) {
             reached(Moment.ENTERS_EPOCH, entered.replica());
+        } else if (observation instanceof Observation.MapStored stored) {
+            reached(Moment.STORES_MAP, stored.replica());
+        } else if (observation instanceof Observation.Handled handled
+                && handled.event() instanceof Event.NodesImported) {
+            reached(Moment.IMPORTS_NODES, handled.replica());
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.disk.PowerFailure;
 import dev.quorate.simulator.kernel.Randomness;
 import java.io.IOException;
 
@@ -129,6 +130,7 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
 
     @Override
     public void keep(SequenceNumber at, StateImage image, Runnable then) {
+        replica.map().onKeep(at, image);
         disk.await(() -> lifecycle.keep(at, image), () -> {
             replica.show(new Observation.StateKept(world.now(), replica.id(), at));
             then.run();
@@ -136,13 +138,28 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
     }
 
     @Override
-    public void useDisk(EffectQueue.StoreAction action, Runnable then) {
-        disk.await(action, then);
+    public boolean survives(EffectQueue.StoreAction action) {
+        try {
+            action.run();
+        } catch (PowerFailure e) {
+            ended(e.getMessage());
+        } catch (StoreException e) {
+            failed(e);
+        } catch (IOException | Error e) {
+            // As in production: whether others get it, too, is unknown.
+            replica.halt("the service cannot go on: " + e);
+        }
+        return alive;
     }
 
     @Override
-    public void serviceFailed(Throwable cause) {
-        replica.halt("the service cannot go on: " + cause);
+    public void afterDisk(Runnable then) {
+        disk.await(() -> {}, then);
+    }
+
+    @Override
+    public MapHealth map() {
+        return replica.map();
     }
 
     @Override
@@ -152,7 +169,9 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
 
     @Override
     public void failed(IOException cause) {
-        if (cause instanceof StoreException) {
+        if (!alive) {
+            return; // The early results of a batch have ended the process, and the rest has found its files closed.
+        } else if (cause instanceof StoreException) {
             replica.stop("its store failed: " + cause.getMessage());
         } else {
             replica.halt("its USIG failed: " + cause.getMessage());

@@ -21,7 +21,7 @@ public final class ServiceHealth {
     private final World world;
     private final SimReplica replica;
 
-    /** The service of the last process; null before the first start. */
+    /** The service of the last process, or what it wraps if it runs on a map; null before the first start. */
     private ReplicatedService service;
 
     private ErraticPredictor.Outlook outlook = ErraticPredictor.Outlook.RIGHT;
@@ -44,9 +44,10 @@ public final class ServiceHealth {
 
     /** The service of a new process. */
     ReplicatedService newService() {
-        service = world.newService();
+        ReplicatedService made = world.newService();
+        service = made instanceof ServiceOnMap onMap ? onMap.wrapped() : made;
         setOutlook(outlook);
-        return service;
+        return made;
     }
 
     /** Has no effect on a service that does not predict. */

@@ -5,11 +5,14 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.legacy.DraftFiles;
+import dev.quorate.core.map.MapStore;
 import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.storage.StateEngine;
+import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.UiVerifier;
 import dev.quorate.simulator.check.Observation;
@@ -59,6 +62,11 @@ record SimPlatform(World world, SimReplica replica) implements Platform, Replica
             ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
         return world.cores()
                 .replica(config, identity, service, usig.orElse(new ReplicaUsig(Optional.empty(), UiVerifier.NONE)));
+    }
+
+    @Override
+    public MapStore mapStore(StateEngine engine) throws StoreException {
+        return replica.map().open(engine);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -61,10 +62,11 @@ public final class SimReplica implements SimNetwork.Node {
     private final Function<ClusterConfig, Outbox> outboxes;
     private final boolean watched;
     private final SimulatedDisk disk;
-    private final StoreProvider store;
+    private Durability durability = Durability.SYNC;
     private final Randomness random;
     private final Randomness damage;
     private final ServiceHealth health;
+    private final MapHealth map;
     private long wallClockOffsetMillis;
     private final Deque<Runnable> backlog = new ArrayDeque<>();
 
@@ -109,9 +111,10 @@ public final class SimReplica implements SimNetwork.Node {
         this.damage = world.seed().stream("disk: damage", number);
         this.disk = new SimulatedDisk(world.seed().stream("disk", number).nextLong());
         disk.faults().setMaxSyncNanos(world.timing().maxSyncNanos());
-        this.store = world.cores().store(FileStore.on(disk, new FileStoreSettings(Durability.SYNC, SEGMENT_BYTES)));
+
         this.given = world.members().config();
         this.health = new ServiceHealth(world, this);
+        this.map = new MapHealth(world, this, number);
     }
 
     public ReplicaId id() {
@@ -130,6 +133,21 @@ public final class SimReplica implements SimNetwork.Node {
     /** What faults have done to its service. */
     public ServiceHealth health() {
         return health;
+    }
+
+    /** What faults have done to its map. */
+    public MapHealth map() {
+        return map;
+    }
+
+    Durability durability() {
+        return durability;
+    }
+
+    /** From its next start on it runs with the durability {@code memory}, and so forgets everything whenever it stops. */
+    public void keepNothing() {
+        durability = Durability.MEMORY;
+        mayForget = true;
     }
 
     /** Whether the checkers see what it does. */
@@ -216,6 +234,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Starts a process, as often as it takes: the disk may end it before it has begun. */
     private void begin() {
         SimPlatform platform = new SimPlatform(world, this);
+        StoreProvider store = world.cores().store(FileStore.on(disk, new FileStoreSettings(durability, SEGMENT_BYTES)));
         while (process == null) {
             try {
                 ReplicaLifecycle lifecycle = ReplicaLifecycle.open(platform.setup(given, store, !lived), platform);
@@ -240,6 +259,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Only a disk that fails or was damaged may keep a correct replica from starting. */
     private void refused(Exception cause) {
         world.note("replica cannot start", id, "cannot start: " + cause.getMessage());
+        map.onEnded();
         disk.kill();
         boolean diskFailed = cause instanceof StoreException store && store.reason() == StoreException.Reason.FAILED;
         if (watched && !mayForget && !diskFailed) {
@@ -327,11 +347,12 @@ public final class SimReplica implements SimNetwork.Node {
     /** Somebody damaged its disk: it may have forgotten something from now on. */
     public void damaged() {
         mayForget = true;
+        map.mayBeDamaged();
     }
 
     /** Damages what it has stored, while it is down; false if there is nothing. From now on it may have forgotten. */
     public boolean corrupt() {
-        mayForget = true;
+        damaged();
         List<String> files = disk.names().stream()
                 .filter(name -> disk.read(name).length > 0 && !name.equals("spare"))
                 .toList();
@@ -377,8 +398,13 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Lets its next write go to a wrong place. From now on it may have forgotten. */
     public void misdirectNextWrite() {
-        mayForget = true;
+        damaged();
         disk.faults().misdirectNextWrite();
+    }
+
+    /** Does something to the disk of the running process, which may end by that. */
+    void useDisk(EffectQueue.StoreAction action) {
+        process.disk().succeeds(action);
     }
 
     /** It has ended in the middle of what it did to its disk. */
@@ -407,6 +433,7 @@ public final class SimReplica implements SimNetwork.Node {
     }
 
     private void endDisk(Ending ending) {
+        map.onEnded();
         switch (ending) {
             case KILLED -> disk.kill();
             case POWER_LOST -> disk.losePower(false);

@@ -9,7 +9,6 @@ import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Scheduler;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,30 +16,38 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A replica's service thread: does one thing after the other, each of which takes its time. A snapshot is taken in this
- * order too, but written while the service goes on.
+ * The threads around a replica's service, as in production. The service's thread does one thing after the other. The snapshot
+ * thread writes states while the service goes on, and does all other work that changes the store of a map. A third thread reads
+ * that store for others. Each step takes virtual time, and the process may end between any two.
  */
 final class VirtualService {
     /** How long to wait for a snapshot under way, even where writing one takes no time: keeping it does. */
     private static final long WAITING_NANOS = 100_000;
+
+    /** The share of the work on a map that may take as long as a snapshot, so that other threads overtake it. */
+    private static final double SLOW_MAP_WORK = 0.1;
 
     /** The process in which the service runs. */
     interface Owner {
         /** Stores a state, and then goes on. */
         void keep(SequenceNumber at, StateImage image, Runnable then);
 
-        /** Uses the store of the service's map, and then goes on. */
-        void useDisk(EffectQueue.StoreAction action, Runnable then);
+        /** Does something that may involve the service and its map. Returns false if that has ended the process. */
+        boolean survives(EffectQueue.StoreAction action);
 
-        /** The service cannot go on: it cannot write its state, or an Error came out of it. */
-        void serviceFailed(Throwable cause);
+        /** Goes on when the disk has finished what it was given. */
+        void afterDisk(Runnable then);
+
+        /** What faults have done to the map, and who checks it. */
+        MapHealth map();
     }
-
-    /** @param done gets what the service did */
-    private record Work(Effect.ForService effect, Consumer<Event> done) {}
 
     private final Scheduler scheduler;
     private final Randomness random;
+
+    /** Apart from {@link #random}, so that requests for nodes do not shift the run of a service without a map. */
+    private final Randomness mapRandom;
+
     private final NodeTiming timing;
     private final ServiceRunner runner;
 
@@ -48,9 +55,10 @@ final class VirtualService {
     private final Consumer<Runnable> ifAlive;
 
     private final Owner owner;
-    private final Deque<Work> waiting = new ArrayDeque<>();
-    private boolean busy;
-    private int snapshotsUnderWay;
+    private final VirtualThread serviceThread = new VirtualThread();
+    private final VirtualThread snapshotThread = new VirtualThread();
+    private final VirtualThread readerThread = new VirtualThread();
+    private boolean isSnapshotOpen;
     /** Whether the service hangs in whatever it is doing. */
     private boolean hanging;
     /** What comes to its end once the service does not hang any more. */
@@ -65,30 +73,29 @@ final class VirtualService {
             Owner owner) {
         this.scheduler = scheduler;
         this.random = random;
+        this.mapRandom = owner.map().timing();
         this.timing = timing;
         this.runner = runner;
-
         this.ifAlive = ifAlive;
         this.owner = owner;
     }
 
-    /** Has the service do something, after everything before. */
+    /** Has a thread do something, after everything that it was given before. */
     void give(Effect.ForService effect, Consumer<Event> done) {
         if (effect instanceof Effect.ForMap work) {
-            List<Event> answer = new ArrayList<>();
-            owner.useDisk(
-                    () -> runner.maps().run(work).ifPresent(answer::add), () -> later(0, () -> answer.forEach(done)));
-            return;
-        }
-        waiting.add(new Work(effect, done));
-        if (!busy) {
-            next();
+            (work instanceof Effect.ReadsMap ? readerThread : snapshotThread).add(ended -> runOnMap(work, done, ended));
+        } else if (effect instanceof Effect.TakeSnapshot snapshot) {
+            serviceThread.add(ended -> takeSnapshot(snapshot, done, ended));
+        } else if (effect instanceof Effect.InstallState install) {
+            serviceThread.add(ended -> install(install, done, ended));
+        } else {
+            serviceThread.add(ended -> call(effect, done, ended));
         }
     }
 
-    /** An epoch has ended. As in production, the work that has begun is finished. */
+    /** An epoch has ended. As in production, the work that has begun is finished, and so is all work on the map. */
     void dropWaiting() {
-        waiting.clear();
+        serviceThread.dropWaiting();
     }
 
     /** From now on the service comes to the end of nothing. */
@@ -104,93 +111,106 @@ final class VirtualService {
         }
     }
 
-    private void next() {
-        Work work = waiting.poll();
-        busy = work != null;
-        if (!busy) {
-            return;
-        }
-        Effect.ForService effect = work.effect();
-        Consumer<Event> done = work.done();
-        if (effect instanceof Effect.TakeSnapshot takeSnapshot) {
-            takeSnapshot(takeSnapshot, done);
-        } else if (effect instanceof Effect.InstallState install) {
-            awaitSnapshots(install, done);
-        } else {
-            call(effect, done);
-        }
+    private void runOnMap(Effect.ForMap work, Consumer<Event> done, Runnable ended) {
+        scheduler.after(
+                mapNanos(),
+                () -> ifAlive.accept(() -> {
+                    List<Event> answer = new ArrayList<>();
+                    if (owner.survives(() -> runner.maps().run(work).ifPresent(answer::add))) {
+                        owner.afterDisk(() -> {
+                            ended.run();
+                            answer.forEach(done);
+                        });
+                    }
+                }));
     }
 
-    private void call(Effect.ForService effect, Consumer<Event> done) {
+    private long mapNanos() {
+        return mapRandom.between(
+                0, mapRandom.chance(SLOW_MAP_WORK) ? timing.maxSnapshotNanos() : timing.maxExecutionNanos());
+    }
+
+    private void call(Effect.ForService effect, Consumer<Event> done, Runnable ended) {
         later(random.between(0, timing.maxExecutionNanos()), () -> {
-            Event event;
-            try {
-                event = runner.call(effect, done);
-            } catch (IOException | Error e) {
-                owner.serviceFailed(e); // As in production: whether others get it, too, is unknown.
-                return;
+            List<Event> answer = new ArrayList<>();
+            long writes = owner.map().writes();
+            if (owner.survives(() -> answer.add(runner.call(effect, done)))) {
+                owner.map().onCalled(writes);
+                ended.run();
+                answer.forEach(done);
             }
-            next();
-            done.accept(event);
         });
     }
 
-    /** What was given before comes to its end first, snapshots that are being written included. */
-    private void awaitSnapshots(Effect.InstallState effect, Consumer<Event> done) {
-        if (snapshotsUnderWay > 0) {
-            later(timing.maxSnapshotNanos(), () -> awaitSnapshots(effect, done));
+    /** A snapshot of the old state finishes first. */
+    private void install(Effect.InstallState effect, Consumer<Event> done, Runnable ended) {
+        if (isSnapshotOpen) {
+            later(timing.maxSnapshotNanos(), () -> install(effect, done, ended));
             return;
         }
-        later(random.between(0, timing.maxSnapshotNanos()), () -> {
-            try {
-                Event.StateInstalled installed = runner.install(effect);
-                owner.keep(effect.sequenceNumber(), effect.image(), () -> {
-                    next();
-                    done.accept(installed);
-                });
-            } catch (MapDamagedException e) {
-                next();
-                done.accept(new Event.StateNotInstalled(e.getMessage()));
-            } catch (IOException e) {
-                owner.serviceFailed(e);
-            }
-        });
+        later(
+                random.between(0, timing.maxSnapshotNanos()),
+                () -> owner.survives(() -> {
+                    try {
+                        Event.StateInstalled installed = runner.install(effect);
+                        owner.keep(effect.sequenceNumber(), effect.image(), () -> {
+                            ended.run();
+                            done.accept(installed);
+                        });
+                    } catch (MapDamagedException e) {
+                        ended.run();
+                        done.accept(new Event.StateNotInstalled(e.getMessage()));
+                    }
+                }));
     }
 
     /** One at a time, as in production. */
-    private void takeSnapshot(Effect.TakeSnapshot effect, Consumer<Event> done) {
-        if (snapshotsUnderWay > 0) {
-            later(WAITING_NANOS + timing.maxSnapshotNanos(), () -> takeSnapshot(effect, done));
+    private void takeSnapshot(Effect.TakeSnapshot effect, Consumer<Event> done, Runnable ended) {
+        if (isSnapshotOpen) {
+            later(WAITING_NANOS + timing.maxSnapshotNanos(), () -> takeSnapshot(effect, done, ended));
             return;
         }
-        try {
-            ServiceRunner.PendingSnapshot snapshot = runner.takeSnapshot(effect);
-            snapshotsUnderWay++;
-            later(random.between(0, timing.maxSnapshotNanos()), () -> write(snapshot, done));
-            next();
-        } catch (IOException e) {
-            owner.serviceFailed(e);
+        List<ServiceRunner.PendingSnapshot> taken = new ArrayList<>();
+        if (owner.survives(() -> taken.add(runner.takeSnapshot(effect)))) {
+            isSnapshotOpen = true;
+            snapshotThread.add(written -> later(
+                    random.between(0, timing.maxSnapshotNanos()),
+                    () -> storeMap(effect.sequenceNumber(), taken.get(0), event -> {
+                        isSnapshotOpen = false;
+                        written.run();
+                        done.accept(event);
+                    })));
+            ended.run();
         }
+    }
+
+    /** The engine comes first, and the store only after a while: a crash may separate them. */
+    private void storeMap(SequenceNumber at, ServiceRunner.PendingSnapshot snapshot, Consumer<Event> done) {
+        if (runner.maps().statistics().isEmpty()) {
+            write(snapshot, done);
+            return;
+        }
+        owner.survives(() -> {
+            try {
+                snapshot.storeMap();
+                owner.map().onStored(at);
+                owner.afterDisk(() -> later(mapNanos(), () -> write(snapshot, done)));
+            } catch (MapDamagedException e) {
+                snapshot.close();
+                done.accept(new Event.StateDamaged(e.getMessage()));
+            }
+        });
     }
 
     private void write(ServiceRunner.PendingSnapshot snapshot, Consumer<Event> done) {
-        try {
-            snapshot.storeMap();
+        owner.survives(() -> {
             Event.SnapshotTaken taken = snapshot.write();
             snapshot.close();
-            owner.keep(taken.sequenceNumber(), taken.image(), () -> {
-                snapshotsUnderWay--;
-                done.accept(taken);
-            });
-        } catch (MapDamagedException e) {
-            snapshot.close();
-            snapshotsUnderWay--;
-            done.accept(new Event.StateDamaged(e.getMessage()));
-        } catch (IOException e) {
-            owner.serviceFailed(e);
-        }
+            owner.keep(taken.sequenceNumber(), taken.image(), () -> done.accept(taken));
+        });
     }
 
+    /** A step of the service's own code, which may hang. */
     private void later(long nanos, Runnable step) {
         scheduler.after(
                 nanos,

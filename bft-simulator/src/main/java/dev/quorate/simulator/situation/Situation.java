@@ -55,6 +55,19 @@ public enum Situation {
     WRONG_STATE_NAMED("replica names a peer that vouches for a wrong state"),
     REPLAY_DIFFERS("replica halts because its replay gives other results"),
 
+    // --- maps
+    MAP_SPILLED("replica writes changed nodes before a checkpoint"),
+    MAP_FETCHED_BY_DIFFERENCE("replica fetches only a part of a map, and has the rest"),
+    MAP_FETCH_RESUMED("replica restarts with a partly fetched map, and fetches again"),
+    MAP_FETCH_RETARGETED("replica turns from a partly fetched map to a newer one"),
+    WRONG_NODES_REFUSED("replica is sent nodes that do not match their ids"),
+    MAP_REPAIRED("replica repairs its damaged map"),
+    MAP_SALVAGED("replica takes nodes from an engine that it has set aside"),
+    MAP_DAMAGED_IN_TRANSFER("replica finds its map damaged during a state transfer"),
+    MAP_DAMAGED_ACROSS_EPOCHS("replica ends an epoch while its map is damaged"),
+    CRASH_IN_MAP_REPAIR("replica stops while its map is damaged"),
+    CRASH_BETWEEN_ENGINE_AND_STORE("replica stops after its engine has a checkpoint, and before its store has"),
+
     // --- crashes
     CRASH_WITH_OPEN_PROPOSALS("primary stops with proposals that it has not executed"),
     CRASH_IN_VIEW_CHANGE("replica stops during a view change"),

@@ -9,6 +9,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStarts;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Peer;
@@ -59,6 +60,7 @@ public final class Situations {
     /** A correct replica reports something. */
     public void noticed(ReplicaId machine, Notice notice) {
         Standing replica = at(machine);
+        replica.map.noticed(notice);
         if (notice instanceof Notice.StateTransferStarted) {
 
             replica.transfers = true;
@@ -98,6 +100,21 @@ public final class Situations {
             at(rejoined.replica()).reaches(Situation.REJOINED);
         } else if (observation instanceof Observation.Completed completed) {
             completed(completed);
+        } else {
+            observeMap(observation);
+        }
+    }
+
+    private void observeMap(Observation observation) {
+        if (observation instanceof Observation.Handled handled) {
+            at(handled.replica()).map.handled(handled.event());
+        } else if (observation instanceof Observation.Applied applied
+                && applied.effect() instanceof Effect.ImportNodes step) {
+            at(applied.replica()).map.imports(step);
+        } else if (observation instanceof Observation.MapStored stored) {
+            at(stored.replica()).map.onStored();
+        } else if (observation instanceof Observation.StateKept kept) {
+            at(kept.replica()).map.onKept();
         }
     }
 
@@ -129,6 +146,7 @@ public final class Situations {
         replica.reaches(Situation.CRASH_IN_VIEW_CHANGE, replica.viewsLeft > 0);
         replica.reaches(Situation.CRASH_IN_TRANSFER, replica.transfers);
         replica.reaches(Situation.CRASH_IN_REPAIR, replica.diverged);
+        replica.map.onStopped();
         replica.forget();
         replica.reaches(
                 Situation.ALL_DOWN,
@@ -166,6 +184,7 @@ public final class Situations {
             replica.reaches(Situation.CHANGE_DISPLACES_REJOIN, isChange && replica.rejoiner != null);
             replica.reaches(Situation.PROTOCOL_CHANGES, next.protocol() != replica.config.protocol());
             replica.reaches(Situation.EPOCH_ENDS_IN_VIEW_CHANGE, replica.viewsLeft > 0);
+            replica.map.onEpochEnded();
             replica.reaches(
                     Situation.EPOCHS_APART,
                     newest.epoch().number() >= replica.config.epoch().number() + 2);

@@ -12,6 +12,8 @@ import dev.quorate.simulator.node.Places;
 final class Standing {
     private final Coverage coverage;
 
+    final MapSituations map = new MapSituations(this);
+
     ClusterConfig config;
 
     /** Null while it is down. */

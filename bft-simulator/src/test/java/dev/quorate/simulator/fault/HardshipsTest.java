@@ -56,7 +56,9 @@ final class HardshipsTest {
             Set<Peer> counted = new HashSet<>();
             plan.faulty().forEach(replica -> counted.add(new Peer.OfReplica(replica.id())));
             for (Fault fault : plan.faults()) {
-                if (fault.kind().loses() || fault.kind() == Fault.Kind.DIVERGENCE) {
+                if (fault.kind().loses()
+                        || fault.kind() == Fault.Kind.DIVERGENCE
+                        || fault.kind() == Fault.Kind.DAMAGED_MAP) {
                     assertThat(counted).containsAll(fault.group());
                 } else if (fault.durationNanos() == Fault.FOR_EVER) {
                     assertThat(fault.group()).containsAnyElementsOf(counted);

@@ -3,6 +3,7 @@ package dev.quorate.simulator.byzantine.grammar;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
@@ -36,6 +37,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -112,7 +114,8 @@ public final class Grammar {
             case REJOIN -> proposals.rejoin(parts.sender());
             case RESULTS -> new Results(parts.sender(), parts.position(), Parts.INVENTED);
             case FETCH_COMMITTED -> new FetchCommitted(parts.sender(), parts.position());
-            case FETCH_STATE -> new FetchState(parts.sender(), parts.position(), part(choices.below(2)));
+            case FETCH_STATE ->
+                new FetchState(parts.sender(), parts.position(), part(choices.below(2)), nodes(List.of()));
             case COMMITTED, FETCH_BATCH, BATCH_BODY -> aboutBatch(type, parts.position());
             case STATE_PART -> statePart();
             case REPLY -> reply();
@@ -217,7 +220,26 @@ public final class Grammar {
         if (content.length > 0 && choices.departs("with a changed byte")) {
             content[choices.pick(List.of(0, content.length / 2, content.length - 1))] ^= 1;
         }
-        return new StatePart(parts.sender(), asked.sequenceNumber(), part(asked.part()), Bytes.wrap(content));
+        return new StatePart(
+                parts.sender(), asked.sequenceNumber(), part(asked.part()), Bytes.wrap(content), nodes(asked.nodes()));
+    }
+
+    /** {@code plain}, or as a departure the nodes of another known request, in either order, or only the first of them. */
+    private List<NodeId> nodes(List<NodeId> plain) {
+        List<List<NodeId>> others = parts.said(MessageType.FETCH_STATE, FetchState.class)
+                .map(FetchState::nodes)
+                .filter(nodes -> !nodes.isEmpty())
+                .flatMap(nodes -> Stream.of(nodes, reversed(nodes), nodes.subList(0, 1), List.<NodeId>of()))
+                .filter(nodes -> !nodes.equals(plain))
+                .distinct()
+                .toList();
+        return parts.usually(plain, "for other nodes", others);
+    }
+
+    private static List<NodeId> reversed(List<NodeId> nodes) {
+        List<NodeId> copy = new ArrayList<>(nodes);
+        Collections.reverse(copy);
+        return copy;
     }
 
     // --- to clients

@@ -54,7 +54,7 @@ final class CheckpointDuty extends Duty {
 
     @Override
     void reports(Notice notice) {
-        isWrong |= notice instanceof Notice.Diverged;
+        isWrong |= notice instanceof Notice.Diverged || notice instanceof Notice.StateDamaged;
         if (notice instanceof Notice.CheckpointStable stable
                 && !run.knows.stableRoots(stable.sequenceNumber()).contains(stable.root())) {
             run.breaks(

@@ -126,7 +126,7 @@ final class Conduct {
         } else if (notice instanceof Notice.CheckpointStable stable
                 && stable.sequenceNumber().isAfter(run.stable)) {
             run.stable = stable.sequenceNumber();
-        } else if (notice instanceof Notice.Diverged) {
+        } else if (notice instanceof Notice.Diverged || notice instanceof Notice.StateDamaged) {
             run.hasDiverged = true;
         }
     }

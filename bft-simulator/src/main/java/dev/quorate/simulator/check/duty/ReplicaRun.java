@@ -37,7 +37,7 @@ final class ReplicaRun {
     Optional<Beginning> beginning = Optional.empty();
 
     SequenceNumber stable;
-    /** Whether it has found its state wrong. */
+    /** Whether it has found its state wrong or damaged. */
     boolean hasDiverged;
 
     long clockMillis;

@@ -1,0 +1,57 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.MapService;
+import dev.quorate.core.PredictingService;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.simulator.fault.MapPlan;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.node.ErraticPredictor;
+import dev.quorate.simulator.node.ErraticService;
+import dev.quorate.simulator.node.LargeState;
+import dev.quorate.simulator.node.PaddedResults;
+import dev.quorate.simulator.node.ServiceOnMap;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Wraps the service of a simulation as the plan of a run says. */
+record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan) {
+    /** The service as a replica runs it. */
+    ReplicatedService forReplica() {
+        return shape().<ReplicatedService>map(shape -> ServiceOnMap.of(
+                        shape,
+                        services.get(),
+                        inner -> withFaults(padded(inner)),
+                        plan.service().predicts()))
+                .orElseGet(() -> withFaults(padded(services.get())));
+    }
+
+    /** The service whose results the checkers expect. */
+    ReplicatedService faultless() {
+        return shape().<ReplicatedService>map(
+                        shape -> ServiceOnMap.of(shape.withoutBallast(), services.get(), this::padded, false))
+                .orElseGet(() -> padded(services.get()));
+    }
+
+    private Optional<ServiceOnMap.Shape> shape() {
+        return plan.service().map().flatMap(MapPlan::shape);
+    }
+
+    private ReplicatedService padded(ReplicatedService service) {
+        int padding = plan.service().maxPaddingBytes();
+        return padding > 0 ? new PaddedResults(service, padding) : service;
+    }
+
+    /** A wrapper would hide from the replica that a user's service predicts or has a map. */
+    private ReplicatedService withFaults(ReplicatedService inner) {
+        boolean grows = plan.stateParts() > 0 && !(inner instanceof PredictingService || inner instanceof MapService);
+        ReplicatedService service = grows ? new LargeState(inner, plan.stateParts()) : inner;
+        if (plan.service().predicts()) {
+            return new ErraticPredictor(
+                    service, plan.service().freezes(), plan.limits().get(Limit.MAX_PREDICTION_BYTES));
+        }
+        return plan.service().erratic()
+                ? new ErraticService(service, plan.service().freezes())
+                : service;
+    }
+}

@@ -1,0 +1,18 @@
+package dev.quorate.simulator.fault;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.simulator.node.ServiceOnMap;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What is particular to a run whose service has a map.
+ *
+ * @param shape how the simulator's own service uses the map; empty for a user's {@link dev.quorate.core.MapService}
+ * @param inMemory the replicas that run with the durability {@code memory}; they count among the {@code f}
+ */
+public record MapPlan(Optional<ServiceOnMap.Shape> shape, List<ReplicaId> inMemory) {
+    public MapPlan {
+        inMemory = List.copyOf(inMemory);
+    }
+}

@@ -1,0 +1,168 @@
+package dev.quorate.simulator.node;
+
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.PredictingService;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.StateView;
+import dev.quorate.crypto.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Runs one of the simulator's services as a {@link MapService}. The wrappers around it keep their state in fields. Each operation
+ * also changes the map's {@link Ballast}, and a failed {@code cas} is refused after that, so that its writes are rolled back.
+ */
+public class ServiceOnMap extends MapService {
+    private static final Bytes REGISTERS = Bytes.wrap(new byte[] {'r'});
+    private static final Bytes STRAY = Bytes.wrap(new byte[] {'s'});
+    private static final byte[] FAILED = "false".getBytes(StandardCharsets.US_ASCII);
+
+    private final ReplicatedService wrapped;
+    private final Ballast ballast;
+
+    /** The map of the call that is under way. */
+    private StateMap current;
+
+    /**
+     * How a run uses the map.
+     *
+     * @param holdsRegisters whether the innermost service has its state in the map. Otherwise the map is empty at times
+     * @param ballastKeys how many other keys there are; no result depends on them
+     * @param largestValueBytes the length of the longest of their values
+     */
+    public record Shape(boolean holdsRegisters, int ballastKeys, int largestValueBytes) {
+        /** The same results, at less cost. */
+        public Shape withoutBallast() {
+            return new Shape(holdsRegisters, 0, 0);
+        }
+    }
+
+    private ServiceOnMap(Shape shape, ReplicatedService innermost, UnaryOperator<ReplicatedService> wrappers) {
+        this.wrapped = wrappers.apply(shape.holdsRegisters() ? new InMap(innermost) : innermost);
+        this.ballast = new Ballast(shape.ballastKeys(), shape.largestValueBytes());
+    }
+
+    /** @param predicts whether the outermost of the wrappers is a {@link PredictingService} */
+    public static MapService of(
+            Shape shape, ReplicatedService innermost, UnaryOperator<ReplicatedService> wrappers, boolean predicts) {
+        return predicts ? new Predicting(shape, innermost, wrappers) : new ServiceOnMap(shape, innermost, wrappers);
+    }
+
+    /** The outermost wrapper. */
+    ReplicatedService wrapped() {
+        return wrapped;
+    }
+
+    @Override
+    protected byte[] execute(Operation operation, StateMap state) throws Exception {
+        current = state;
+        ballast.change(operation, state);
+        if (wrapped instanceof ErraticService erratic && erratic.isCorrupt()) {
+            state.put(
+                    STRAY, operation.bytes().last(Math.min(1, operation.bytes().length())));
+        }
+        byte[] result = wrapped.execute(operation);
+        if (Arrays.equals(result, FAILED)) {
+            throw new OperationRefusedException(result);
+        }
+        return result;
+    }
+
+    @Override
+    protected ReadResult read(Operation operation, StateMap state) throws Exception {
+        current = state;
+        return wrapped.read(operation);
+    }
+
+    @Override
+    protected StateView freezeFields() throws IOException {
+        Bytes fields = snapshotOf(wrapped);
+        return out -> out.write(fields.unsafeArray());
+    }
+
+    @Override
+    protected void restoreFields(SnapshotReader in) throws IOException {
+        wrapped.restore(in);
+    }
+
+    private static Bytes snapshotOf(ReplicatedService service) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (SnapshotWriter out = new SnapshotWriter(bytes)) {
+            service.snapshot(out);
+        }
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    /** Keeps the whole state of a small service in one entry of the map. */
+    private final class InMap implements ReplicatedService {
+        private final ReplicatedService service;
+
+        /** Null until the first call. */
+        private Bytes initial;
+
+        private InMap(ReplicatedService service) {
+            this.service = service;
+        }
+
+        @Override
+        public byte[] execute(Operation operation) throws Exception {
+            Bytes before = load();
+            byte[] result = service.execute(operation);
+            Bytes after = snapshotOf(service);
+            if (!after.equals(before)) {
+                current.put(REGISTERS, after);
+            }
+            return result;
+        }
+
+        @Override
+        public ReadResult read(Operation operation) throws Exception {
+            load();
+            return service.read(operation);
+        }
+
+        private Bytes load() throws IOException {
+            initial = initial == null ? snapshotOf(service) : initial;
+            Bytes state = current.get(REGISTERS).orElse(initial);
+            service.restore(new SnapshotReader(new ByteArrayInputStream(state.unsafeArray())));
+            return state;
+        }
+
+        @Override
+        public void snapshot(SnapshotWriter out) {
+            // All of it is in the map.
+        }
+
+        @Override
+        public void restore(SnapshotReader in) {
+            // All of it is in the map.
+        }
+    }
+
+    private static final class Predicting extends ServiceOnMap implements PredictingService {
+        private Predicting(Shape shape, ReplicatedService innermost, UnaryOperator<ReplicatedService> wrappers) {
+            super(shape, innermost, wrappers);
+        }
+
+        @Override
+        public byte[] predict(List<Operation> operations) throws Exception {
+            return ((PredictingService) wrapped()).predict(operations);
+        }
+
+        @Override
+        public boolean accepts(List<Operation> operations, byte[] prediction) throws Exception {
+            return ((PredictingService) wrapped()).accepts(operations, prediction);
+        }
+    }
+}
