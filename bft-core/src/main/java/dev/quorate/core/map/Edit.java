@@ -100,7 +100,7 @@ final class Edit {
         hasChanged = exists || value.isPresent();
         int entryBytes = value.map(bytes -> key.length() + bytes.length()).orElse(0);
         addedEntries = (value.isPresent() ? 1 : 0) - (exists ? 1 : 0);
-        addedBytes = entryBytes - (exists ? leaf.entryBytes(floor) : 0);
+        addedBytes = (long) entryBytes - (exists ? leaf.entryBytes(floor) : 0);
         changedBytes += entryBytes;
         return leaf.replace(exists ? floor : floor + 1, floor + 1, newEntry());
     }

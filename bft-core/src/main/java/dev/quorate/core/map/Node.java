@@ -78,8 +78,11 @@ public final class Node {
 
     /** A node whose only entry is a value. */
     static Node of(int level, Bytes key, Bytes value) {
-        ByteBuffer out = begin(level, key, value.length()).putInt(value.length());
-        return single(out.put(value.unsafeBuffer()).array(), null);
+        byte[] bytes = begin(level, key, value.length())
+                .putInt(value.length())
+                .put(value.unsafeBuffer())
+                .array();
+        return single(bytes, null);
     }
 
     /** A node whose only entry is a child. */
