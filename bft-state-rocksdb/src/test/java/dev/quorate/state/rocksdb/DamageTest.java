@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,26 @@ class DamageTest {
         change(file(name), bytes -> Arrays.copyOf(bytes, bytes.length / 2));
         open();
         assertThat(noticeAndSalvage()).isGreaterThanOrEqualTo(ALL - THIRD);
+    }
+
+    /** The end of a table holds its filter, index, properties and footer. */
+    @Test
+    @Tag("long")
+    void aFlipAtTheEndOfATableIsHarmlessOrDamage() throws Exception {
+        for (int fromEnd = 1; fromEnd < 3000; fromEnd += fromEnd < 60 ? 1 : 61) {
+            close();
+            Directories.delete(current.getParent());
+            copy();
+            flip(file(".sst"), 1 - (fromEnd - 0.5) / Files.size(file(".sst")));
+            open();
+            try {
+                assertThat(readable(ALL)).isIn(0, ALL);
+            } catch (StoreException e) {
+                assertThat(e.reason()).as(e.getMessage()).isEqualTo(Reason.DAMAGED);
+            }
+            engine.setAside();
+            assertThat(salvageable()).isGreaterThanOrEqualTo(ALL - THIRD);
+        }
     }
 
     @Test
