@@ -183,7 +183,7 @@ public record ProofContent(
         if (length < 0 || length > in.remaining()) {
             throw new BufferUnderflowException();
         }
-        Bytes taken = Bytes.wrap(in.array(), in.position(), length);
+        Bytes taken = Bytes.wrap(in.array(), in.arrayOffset() + in.position(), length);
         in.position(in.position() + length);
         return taken;
     }
