@@ -74,13 +74,13 @@ public final class ProofSource {
         this.self = self;
         this.quorum = config.protocol().quorum(config.n());
         this.waitingPerClient = limits.get(Limit.REQUESTS_PER_SESSION);
-        this.longestWaitTicks = 1 + limits.get(Limit.CLIENT_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL);
+        this.longestWaitTicks = 1L + limits.get(Limit.CLIENT_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL);
         this.sealer = sealer;
         this.checkpoints = checkpoints;
         this.effects = effects;
     }
 
-    /** @param earlier see {@link Event.Recovered#handovers} */
+    /** Takes the {@linkplain Event.Recovered#handovers handovers} that proofs bring. */
     public void recall(NavigableMap<Long, List<Bytes>> earlier) {
         handovers = earlier;
     }

@@ -34,7 +34,7 @@ final class Filling {
     Filling(Limits limits, Window window, Execution execution) {
         this.window = window;
         this.execution = execution;
-        this.restTicks = 1 + (limits.get(Limit.CHECKPOINT_INTERVAL) - 1) / POSITIONS_PER_TICK;
+        this.restTicks = 1L + (limits.get(Limit.CHECKPOINT_INTERVAL) - 1) / POSITIONS_PER_TICK;
     }
 
     /** Fills up to the checkpoint that covers {@code at}, at once. */
