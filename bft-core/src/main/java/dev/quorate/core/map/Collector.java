@@ -27,7 +27,7 @@ final class Collector {
         this.nodes = nodes;
         this.roots = roots;
         this.budget = budget;
-        kept = roots.with(Roots.Status.WHOLE).stream()
+        kept = roots.with(Roots.Status.WHOLE, Roots.Status.SPILLED).stream()
                 .map(Roots.Root::id)
                 .distinct()
                 .toList();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * The versions of a replica's map in its engine: writes, fetches, checks and deletes them. docs/state.md explains the design.
@@ -54,6 +55,7 @@ public final class MapStore implements Closeable {
     private SequenceNumber baseAt = SequenceNumber.ZERO;
 
     private volatile Optional<MapRoot> base = Optional.empty();
+    private volatile boolean hasFrozenTree;
     private long nodesWritten;
 
     /** Null unless a tree is being fetched. */
@@ -103,26 +105,42 @@ public final class MapStore implements Closeable {
         }
     }
 
+    /** The service has handed out its tree for a checkpoint, and {@link #writeCheckpoint} will follow. */
+    void onFrozen() {
+        hasFrozenTree = true;
+    }
+
     /** Makes the map at a checkpoint durable, by writing the nodes that have changed. Returns empty for an empty map. */
     public synchronized Optional<MapRoot> writeCheckpoint(SequenceNumber at, Tree tree) throws StoreException {
-        base = write(at, tree, true);
+        base = write(tree, true, id -> roots.put(new Roots.Root(at, id), Roots.Status.WHOLE));
         baseAt = at;
+        hasFrozenTree = false;
         return base;
     }
 
-    /** Writes the changed nodes between checkpoints, to free the heap. */
+    /**
+     * Writes the changed nodes between checkpoints, to free the heap. The service needs no earlier spill from then on. But a frozen
+     * tree may use the nodes of any of them, and so may a partial one.
+     */
     synchronized void spill(SequenceNumber at, Tree tree) throws StoreException {
-        write(at, tree, false);
+        write(tree, false, id -> {
+            if (!hasFrozenTree && roots.with(Roots.Status.PARTIAL).isEmpty()) {
+                roots.with(Roots.Status.SPILLED).forEach(earlier -> roots.put(earlier, Roots.Status.RELEASED));
+            }
+            roots.putSpilled(new Roots.Root(at, id));
+        });
+        attempt(this::collect);
     }
 
-    private Optional<MapRoot> write(SequenceNumber at, Tree tree, boolean sync) throws StoreException {
+    /** @param listRoot changes the roots, which are written together with the nodes */
+    private Optional<MapRoot> write(Tree tree, boolean sync, Consumer<NodeId> listRoot) throws StoreException {
         health.check();
         Map<Link, Bytes> changed = new LinkedHashMap<>();
         Optional<MapRoot> root = tree.seal(changed);
         if (root.isPresent()) {
             List<StateEngine.Change> changes = new ArrayList<>(changed.size() + 1);
             changed.forEach((link, content) -> changes.add(NodeTable.putWhole(link.id(), content)));
-            roots.put(new Roots.Root(at, root.get().node()), Roots.Status.WHOLE);
+            listRoot.accept(root.get().node());
             changes.add(roots.change());
             attempt(() -> engine.write(changes, sync));
             health.check();
@@ -149,6 +167,7 @@ public final class MapStore implements Closeable {
         health.check();
         baseAt = at;
         base = root;
+        hasFrozenTree = false;
         return root.map(found -> Tree.of(found, this::load)).orElseGet(() -> Tree.empty(this::load));
     }
 
@@ -162,9 +181,9 @@ public final class MapStore implements Closeable {
         if (!health.isUsable() || partial.stream().anyMatch(root -> !lowest.isAfter(root.at()))) {
             return;
         }
-        running = null;
+        running = null; // Frees the memory of an import that was given up.
         List<Roots.Root> released = new ArrayList<>(partial);
-        for (Roots.Root root : roots.with(Roots.Status.WHOLE)) {
+        for (Roots.Root root : roots.with(Roots.Status.WHOLE, Roots.Status.SPILLED)) {
             if (lowest.isAfter(root.at()) && !leased.equals(Optional.of(root.at()))) {
                 released.add(root);
             }

@@ -24,8 +24,10 @@ final class Roots {
     private static final int ROOT_BYTES = 1 + Long.BYTES + NodeId.BYTES;
 
     enum Status {
-        /** All nodes of the tree are stored. */
+        /** The tree of a checkpoint. All its nodes are stored. */
         WHOLE('w'),
+        /** A tree that was written between checkpoints. All its nodes are stored. */
+        SPILLED('s'),
         /** The tree is being fetched, or was until a newer one took its place. */
         PARTIAL('p'),
         /** Nobody needs the tree any more, and some of its nodes may be deleted already. */
@@ -92,12 +94,20 @@ final class Roots {
         all.remove(root);
     }
 
+    /** Adds a spilled tree, unless it is there as that of a checkpoint. */
+    void putSpilled(Root root) {
+        all.merge(root, Status.SPILLED, (before, spilled) -> before == Status.RELEASED ? spilled : before);
+    }
+
     boolean isWhole(Root root) {
         return all.get(root) == Status.WHOLE;
     }
 
     /** In the order in which they were added; a copy. */
-    List<Root> with(Status status) {
-        return all.keySet().stream().filter(root -> all.get(root) == status).toList();
+    List<Root> with(Status... statuses) {
+        List<Status> wanted = List.of(statuses);
+        return all.keySet().stream()
+                .filter(root -> wanted.contains(all.get(root)))
+                .toList();
     }
 }

@@ -95,6 +95,11 @@ public final class ServiceMap {
 
     /** The present tree, for a checkpoint. */
     public Tree freezeTree() {
+        store.onFrozen();
+        return handOver();
+    }
+
+    private Tree handOver() {
         handedOverBytes = tree.changedBytes();
         return tree;
     }
@@ -103,7 +108,7 @@ public final class ServiceMap {
     public void afterOperation(SequenceNumber at) throws StoreException {
         store.check();
         if (tree.changedBytes() - handedOverBytes > store.memory().unwrittenBytes()) {
-            store.spill(at, freezeTree());
+            store.spill(at, handOver());
         }
     }
 

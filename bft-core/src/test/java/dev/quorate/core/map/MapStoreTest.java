@@ -10,6 +10,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +144,35 @@ class MapStoreTest {
             }
         }
         assertThat(entries(side.tree)).isEqualTo(entries(side.writes.model));
+    }
+
+    @Test
+    void spillsDoNotPileUpWhileNoCheckpointIsReleased() throws StoreException {
+        Side side = new Side(1, 500);
+        for (int round = 0; round < 20; round++) {
+            side.tree = side.writes.write(side.tree, 50, 0.2);
+            side.store.spill(side.writes.position(), side.tree);
+        }
+
+        assertThat(side.engine.nodes())
+                .isEqualTo(side.nodesOf(List.of(side.tree.seal(new HashMap<>()).orElseThrow())));
+    }
+
+    @Test
+    void aFrozenTreeKeepsTheNodesThatLaterSpillsHaveWrittenAndReplaced() throws StoreException {
+        Side side = new Side(1, 500);
+        Tree frozen = side.writes.write(side.tree, 300, 0);
+        List<StateMap.Entry> expected = entries(side.writes.model);
+        side.store.onFrozen();
+        side.tree = frozen;
+        for (int round = 0; round < 3; round++) {
+            side.tree = side.writes.write(side.tree, 20, 0.2);
+            side.store.spill(side.writes.position(), side.tree);
+        }
+
+        SequenceNumber at = new SequenceNumber(1);
+        assertThat(entries(side.store.install(at, side.store.writeCheckpoint(at, frozen))))
+                .isEqualTo(expected);
     }
 
     @Test
