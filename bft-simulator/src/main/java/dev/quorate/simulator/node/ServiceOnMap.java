@@ -53,7 +53,7 @@ public class ServiceOnMap extends MapService {
         this.ballast = new Ballast(shape.ballastKeys(), shape.largestValueBytes());
     }
 
-    /** @param predicts whether the outermost of the wrappers is a {@link PredictingService} */
+    /** Wraps a service. {@code predicts} says whether the outermost wrapper is a {@link PredictingService}. */
     public static MapService of(
             Shape shape, ReplicatedService innermost, UnaryOperator<ReplicatedService> wrappers, boolean predicts) {
         return predicts ? new Predicting(shape, innermost, wrappers) : new ServiceOnMap(shape, innermost, wrappers);
