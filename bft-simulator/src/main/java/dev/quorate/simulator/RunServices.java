@@ -33,6 +33,15 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
                 .orElseGet(() -> padded(services.get()));
     }
 
+    /** Makes the service whose map the checkers expect; empty unless clients ask for proofs. */
+    Optional<Supplier<MapService>> proven() {
+        return plan.service()
+                .map()
+                .filter(MapPlan::proofs)
+                .flatMap(MapPlan::shape)
+                .map(shape -> () -> ServiceOnMap.of(shape, services.get(), this::padded, false));
+    }
+
     private Optional<ServiceOnMap.Shape> shape() {
         return plan.service().map().flatMap(MapPlan::shape);
     }

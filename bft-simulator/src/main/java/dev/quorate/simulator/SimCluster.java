@@ -16,10 +16,12 @@ import dev.quorate.simulator.byzantine.ByzantineOutbox;
 import dev.quorate.simulator.byzantine.HalfBelieved;
 import dev.quorate.simulator.byzantine.Loot;
 import dev.quorate.simulator.byzantine.ProposeMuch;
+import dev.quorate.simulator.byzantine.StaleProofs;
 import dev.quorate.simulator.byzantine.StaleReads;
 import dev.quorate.simulator.byzantine.Twins;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.FaultyReplica;
+import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Ending;
@@ -303,6 +305,9 @@ final class SimCluster implements Operator.Machines {
             // Not one of the kinds that a seed draws from: those runs would become others.
             behaviours.add(new StaleReads());
         }
+        if (plan.service().map().filter(MapPlan::proofs).isPresent()) {
+            behaviours.add(new StaleProofs());
+        }
         if (plan.hasLargeRequests()) {
             behaviours.add(new ProposeMuch());
         }
@@ -350,6 +355,7 @@ final class SimCluster implements Operator.Machines {
     private void addClient(ClientId id) {
         if (id.value() < plan.clients().size()) {
             SimClient client = new SimClient(world, id, plan.clients().get(id.value()), generator, reads);
+            plan.service().map().filter(MapPlan::proofs).flatMap(MapPlan::shape).ifPresent(client::askForProofs);
             clients.add(client);
             world.network().attach(client.peer(), client);
             return;

@@ -12,6 +12,7 @@ import dev.quorate.simulator.check.CallOrderChecker;
 import dev.quorate.simulator.check.Checker;
 import dev.quorate.simulator.check.Invariants;
 import dev.quorate.simulator.check.LinearizabilityChecker;
+import dev.quorate.simulator.check.ProofsChecker;
 import dev.quorate.simulator.check.ReplayChecker;
 import dev.quorate.simulator.check.ServiceModel;
 import dev.quorate.simulator.check.ServiceWords;
@@ -290,9 +291,12 @@ public final class Simulation {
         for (int i = 0; i < plan.clients().size(); i++) {
             correct.add(new ClientId(i));
         }
-        Supplier<ReplicatedService> faultless = new RunServices(services, plan)::faultless;
+        RunServices wrapped = new RunServices(services, plan);
+        Supplier<ReplicatedService> faultless = wrapped::faultless;
+        Predicate<Bytes> isFastRead = operation -> plan.fastReads() && reads.test(operation);
         List<Checker> checkers = new ArrayList<>(Invariants.of(world.members().config(), correct));
-        checkers.add(new CallOrderChecker(operation -> plan.fastReads() && reads.test(operation)));
+        checkers.add(new CallOrderChecker(isFastRead));
+        wrapped.proven().ifPresent(proven -> checkers.add(new ProofsChecker(proven, plan.limits(), isFastRead)));
         checkers.add(new ReplayChecker(faultless, plan.limits(), words));
         if (keys.isPresent() && (plan.byzantineClients() + plan.newClients() == 0 || faultyOperations.isPresent())) {
             checkers.add(new LinearizabilityChecker<>(

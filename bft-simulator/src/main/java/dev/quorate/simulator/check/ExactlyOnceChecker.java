@@ -31,6 +31,9 @@ public final class ExactlyOnceChecker implements Checker {
     /** The replicas that have found their map damaged, and have not installed a state since. */
     private final Set<ReplicaId> damaged = new HashSet<>();
 
+    /** The requests of correct clients that the replicas answer themselves, so that no service executes them. */
+    private final Set<RequestId> notForService = new HashSet<>();
+
     private SequenceNumber highest = SequenceNumber.ZERO;
 
     @Override
@@ -39,6 +42,8 @@ public final class ExactlyOnceChecker implements Checker {
             lastExecuted.remove(restarted.replica());
         } else if (observation instanceof Observation.Executed executed) {
             return executed(executed);
+        } else if (observation instanceof Observation.SubmittedToReplicas request) {
+            notForService.add(request.request());
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.Report report
                 && report.notice() instanceof Notice.StateDamaged) {
@@ -97,6 +102,9 @@ public final class ExactlyOnceChecker implements Checker {
         for (RequestId request : executed.requests()) {
             RequestId last = lastOfSession.put(new Session(request.client(), request.session()), request);
             long expected = last == null ? 1 : last.number() + 1;
+            while (notForService.contains(new RequestId(request.client(), request.session(), expected))) {
+                expected++;
+            }
             if (request.number() != expected) {
                 return violation(
                         executed,

@@ -22,6 +22,7 @@ public enum Invariant {
     SURVIVES_INPUT,
     MEMORY,
     WHOLE_MAPS,
+    TRUE_PROOFS,
 
     // Evidence
     MAKES_VALID,

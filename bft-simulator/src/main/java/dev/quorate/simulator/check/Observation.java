@@ -129,6 +129,9 @@ public sealed interface Observation {
     /** A correct client signed this request. */
     record Submitted(long atNanos, RequestId request, Bytes operation) implements Observation {}
 
+    /** A correct client signed a request that the replicas answer themselves: for a change, or for a checkpoint. */
+    record SubmittedToReplicas(long atNanos, RequestId request) implements Observation {}
+
     /** Where a correct replica stands: shown when that changes. */
     record StatusSampled(long atNanos, ReplicaId replica, ProtocolStatus status) implements Observation {}
 

@@ -3,6 +3,7 @@ package dev.quorate.simulator.explore;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
@@ -14,9 +15,12 @@ import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.node.ServiceOnMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Who takes part in a small world. Parties are numbered: first the replicas, then the clients. Not thread-safe.
@@ -31,6 +35,11 @@ final class Cast {
 
     final Members members;
     final CoreFactory cores;
+    final Supplier<ReplicatedService> services;
+
+    /** The same results, at less cost. */
+    final Supplier<ReplicatedService> model;
+
     final int replicas;
     /** The party that lies; -1 if there is none. */
     final int liar;
@@ -42,8 +51,16 @@ final class Cast {
     Cast(SmallWorld world, CoreFactory cores) {
         this.members = world.members();
         this.cores = cores;
+        this.services = () -> service(world.map());
+        this.model = () -> service(world.map().map(ServiceOnMap.Shape::withoutBallast));
         this.replicas = members.config().n();
         this.liar = world.liar().orElse(-1);
+    }
+
+    private static ReplicatedService service(Optional<ServiceOnMap.Shape> map) {
+        return map.<ReplicatedService>map(
+                        shape -> ServiceOnMap.of(shape, new SimService(), UnaryOperator.identity(), false))
+                .orElseGet(SimService::new);
     }
 
     int size() {

@@ -22,7 +22,8 @@ record Local(
         long print,
         boolean isBroken) {
     /** The state in which a party is now. */
-    static Local of(Party party, int number, Local before, int round, List<Input> inputs, boolean isBroken) {
+    static Local of(
+            Party party, int number, Local before, int round, List<Input> inputs, long print, boolean isBroken) {
         return new Local(
                 number,
                 before,
@@ -31,7 +32,7 @@ record Local(
                 List.copyOf(party.sent()),
                 List.copyOf(party.committed),
                 party.config(),
-                isBroken ? 0 : party.print(),
+                print,
                 isBroken);
     }
 

@@ -13,6 +13,7 @@ import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.node.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +50,7 @@ final class Playback {
                 config.clients().stream().map(ClusterConfig.ClientInfo::id).collect(Collectors.toSet());
         Invariants.of(config, clients).forEach(world::check);
         world.check(new LinearizabilityChecker<>(
-                new ServiceModel(SimService::new, config.limits().get(Limit.MAX_RESULT_BYTES), SimService::keyOf)));
+                new ServiceModel(cast.model, config.limits().get(Limit.MAX_RESULT_BYTES), SimService::keyOf)));
     }
 
     World world() {
@@ -69,7 +70,11 @@ final class Playback {
             demandProgress();
             world.finish();
         } catch (RuntimeException e) {
-            world.violated(Invariant.SURVIVES_INPUT.violated(e + " at " + e.getStackTrace()[0]));
+            world.violated(Invariant.SURVIVES_INPUT.violated(e
+                    + Arrays.stream(e.getStackTrace())
+                            .findFirst()
+                            .map(place -> " at " + place)
+                            .orElse("")));
         }
         return world.violation();
     }

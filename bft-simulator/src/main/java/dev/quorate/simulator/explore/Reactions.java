@@ -33,7 +33,8 @@ final class Reactions {
     }
 
     Local initial(int number) {
-        return Local.of(new Stage(cast, 1).add(number), number, null, -1, List.of(), false);
+        Party party = new Stage(cast, 1).add(number);
+        return Local.of(party, number, null, -1, List.of(), party.print(), false);
     }
 
     /** The state after an undisturbed round. */
@@ -113,7 +114,10 @@ final class Reactions {
         long key = Fingerprints.mix(name(from.party(), from.round(), from.print()), round.index);
         for (Input input : inputs) {
             key = Fingerprints.mix(
-                    key, input instanceof Input.Deliver one ? one.letter().exact() : 0);
+                    key,
+                    input instanceof Input.Deliver one
+                            ? one.letter().exact()
+                            : input.toString().hashCode());
         }
         return key;
     }
@@ -132,12 +136,14 @@ final class Reactions {
         for (int i = 0; i < inputs.size(); i++) {
             boolean isBroken = !survives(party, inputs.get(i), i + 1 >= least);
             if (i + 1 >= least) {
-                long print = isBroken ? 0 : party.print();
+                // A broken party has no state to compare, so its inputs tell it from others.
+                long print = isBroken ? key(from, round, inputs.subList(0, i + 1)) : party.print();
                 prints[i] = name(from.party(), round.index, print);
                 if (!states.containsKey(prints[i])) {
                     fullest.put(
                             prints[i],
-                            Local.of(party, from.party(), from, round.index, inputs.subList(0, i + 1), isBroken));
+                            Local.of(
+                                    party, from.party(), from, round.index, inputs.subList(0, i + 1), print, isBroken));
                 }
             }
         }

@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.Ending;
 import dev.quorate.simulator.node.Outbox;
 import dev.quorate.simulator.node.SimReplica;
@@ -111,6 +112,9 @@ final class ReplicaParty extends Party {
     @Override
     long statusPrint() {
         long print = config().epoch().code();
+        for (Bytes key : replica.map().keys()) {
+            print = Fingerprints.mix(print, Fingerprints.of(key));
+        }
         Optional<ProtocolStatus> status = status();
         if (status.isPresent()) {
             print = Fingerprints.mix(print, status.get().view().number());

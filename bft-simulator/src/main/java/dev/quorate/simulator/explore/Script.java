@@ -36,6 +36,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.node.ServiceOnMap;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -64,6 +65,11 @@ final class Script {
     /** The manifest and the chunks, and both again from another replica if the liar was asked. */
     private static final int TRANSFER_ROUNDS = 4;
 
+    /** A root, two or more leaves, and values that are nodes of their own. */
+    private static final ServiceOnMap.Shape MAP = new ServiceOnMap.Shape(true, 12, 2_000);
+
+    private static final int MAP_LEVELS = 3;
+
     private final Members members;
     private final boolean isPbft;
     private final int n;
@@ -78,6 +84,7 @@ final class Script {
     private int away;
     private int ticks;
     private int crashes;
+    private boolean hasMap;
 
     Script(Protocol protocol, boolean fastReads) {
         isPbft = protocol == Protocol.PBFT;
@@ -97,7 +104,17 @@ final class Script {
         return crashes;
     }
 
+    Optional<ServiceOnMap.Shape> map() {
+        return hasMap ? Optional.of(MAP) : Optional.empty();
+    }
+
     // --- settings
+
+    /** The service runs on a map. */
+    Script onMap() {
+        hasMap = true;
+        return this;
+    }
 
     /** In each history, one replica may crash once, at any point of a round that is disturbed. */
     Script withCrash() {
@@ -251,7 +268,7 @@ final class Script {
         for (int i = 0; i < TICKS_BEFORE_TRANSFER; i++) {
             tick();
         }
-        for (int i = 0; i < TRANSFER_ROUNDS; i++) {
+        for (int i = 0; i < TRANSFER_ROUNDS + (hasMap ? MAP_LEVELS : 0); i++) {
             calmly(steps -> exchange(replicas() & ~(1 << behind), FETCH_STATE)).exchange(1 << behind, STATE_PART);
         }
         return this;

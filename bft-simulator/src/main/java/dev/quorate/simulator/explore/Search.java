@@ -102,7 +102,7 @@ public final class Search {
     private void follow(State from) {
         for (State state = from; counterexample == null && visited.add(print(state)); state = usual(state)) {
             if (state.round() == rounds.size() || isBroken(state)) {
-                if (hasNewParty(state) || playsAll || disagrees(state)) {
+                if (hasNewParty(state) || isBroken(state) || playsAll || disagrees(state)) {
                     play(history(state, Optional.empty()));
                 }
                 return;

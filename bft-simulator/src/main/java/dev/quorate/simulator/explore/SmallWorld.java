@@ -1,8 +1,10 @@
 package dev.quorate.simulator.explore;
 
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.node.ServiceOnMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** A cluster with at most one liar, and the rounds that it goes through. Immutable. */
@@ -12,6 +14,7 @@ public final class SmallWorld {
     private final Members members;
     private final List<Round> rounds;
     private final int crashes;
+    private final Optional<ServiceOnMap.Shape> map;
 
     SmallWorld(String kind, OptionalInt liar, Script script) {
         this.kind = kind;
@@ -19,6 +22,7 @@ public final class SmallWorld {
         this.members = script.members();
         this.rounds = script.rounds();
         this.crashes = script.crashes();
+        this.map = script.map();
     }
 
     /** Such as {@code pbft/two-views/liar-0}. */
@@ -46,6 +50,11 @@ public final class SmallWorld {
     /** How many crashes a history may have. */
     int crashes() {
         return crashes;
+    }
+
+    /** Empty if the service has no map. */
+    Optional<ServiceOnMap.Shape> map() {
+        return map;
     }
 
     @Override

@@ -42,7 +42,9 @@ public final class SmallWorlds {
         int[] everybody = IntStream.rangeClosed(0, last).toArray();
         // Small ones first: in a search by time, the others get what these do not need.
         add("client", client(), 0, last);
-        add("transfer", transfer(last), 0, 1);
+        add("transfer", transfer(withTwoRequests(), last), 0, 1);
+        add("map-transfer", transfer(withTwoRequests().onMap(), last), 0);
+        add("map-checkpoint", mapCheckpoint(), last);
         add("catch-up", catchUp(last), 0, 1);
         add("one-view-change", viewChanges(1), everybody);
         add("every-type", everyType(), 0, last);
@@ -102,10 +104,19 @@ public final class SmallWorlds {
                 .changeView();
     }
 
-    /** A replica misses a checkpoint, and catches up. */
-    private Script transfer(int behind) {
+    /** A replica crashes while it writes a checkpoint to its engine and its store, or while it releases older trees. */
+    private Script mapCheckpoint() {
         return withTwoRequests()
+                .onMap()
                 .withCrash()
+                .calmly(steps -> steps.request(0).order().at(2).request(1).propose())
+                .vote()
+                .checkpoint();
+    }
+
+    /** A replica misses a checkpoint, and catches up. */
+    private static Script transfer(Script script, int behind) {
+        return script.withCrash()
                 .calmly(calm -> calm.without(
                         behind,
                         steps -> steps.request(0)

@@ -4,7 +4,6 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.simulator.SimService;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.journal.SimEvent;
@@ -43,7 +42,7 @@ final class Stage {
     /** @param kept how many of the last events the journal keeps */
     Stage(Cast cast, int kept) {
         this.cast = cast;
-        this.world = new World(Cast.SEED, cast.members, AT_ONCE, cast.cores, SimService::new, new Journal(kept));
+        this.world = new World(Cast.SEED, cast.members, AT_ONCE, cast.cores, cast.services, new Journal(kept));
         this.parties = new Party[cast.size()];
         for (int party = 0; party < parties.length; party++) {
             world.network().attach(cast.peer(party), NOBODY);

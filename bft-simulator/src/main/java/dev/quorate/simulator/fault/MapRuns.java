@@ -54,7 +54,7 @@ public final class MapRuns {
                         plan.limits(),
                         plan.healed(),
                         plan.clients(),
-                        plan.service().on(new MapPlan(shape, List.of())),
+                        plan.service().on(new MapPlan(shape, List.of(), false)),
                         plan.faulty(),
                         plan.faults())
                 : new MapRuns(seed, plan).draw(shape);
@@ -77,11 +77,12 @@ public final class MapRuns {
         Limits limits = laggard() ? plan.limits().with(Limit.HISTORY_BYTES, 0) : plan.limits();
         crashesAtCheckpoints();
         damage();
+        boolean proofs = shape.isPresent() && seed.stream("swarm: proofs").chance(0.5);
         return plan.with(
                 limits,
                 plan.healed(),
                 plan.clients(),
-                plan.service().on(new MapPlan(shape, inMemory())),
+                plan.service().on(new MapPlan(shape, inMemory(), proofs)),
                 faulty,
                 faults);
     }

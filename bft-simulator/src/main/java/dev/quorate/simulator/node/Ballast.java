@@ -71,7 +71,7 @@ final class Ballast {
         state.put(key(number), Bytes.wrap(value));
     }
 
-    private static Bytes key(int number) {
+    static Bytes key(int number) {
         return Bytes.wrap(ByteBuffer.allocate(1 + Integer.BYTES)
                 .put(PREFIX)
                 .putInt(number)

@@ -2,6 +2,7 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientEffect;
@@ -50,7 +51,7 @@ public final class ClientDriver {
     private final Map<ClientTimer, Scheduler.Cancellable> timers = new HashMap<>();
 
     /** The invocations that are none of the service: no part of the history that its checkers look at. */
-    private final Set<Long> changes = new HashSet<>();
+    private final Set<Long> notForService = new HashSet<>();
 
     private Optional<RequestId> lastSubmitted = Optional.empty();
     private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
@@ -121,12 +122,18 @@ public final class ClientDriver {
     }
 
     /**
-     * Asks for a change of the configuration; {@code ticket} names the invocation. The checkers do not see that, so this session must
-     * not ask for anything else afterwards.
+     * Asks for a change of the configuration; {@code ticket} names the invocation.
      */
     public void change(long ticket, Bytes change) {
-        changes.add(ticket);
+        notForService.add(ticket);
         handle(new ClientEvent.Invoke(ticket, change, Request.Kind.CHANGE));
+    }
+
+    /** Asks for a proof; {@code ticket} names the invocation. */
+    void prove(long ticket, ProofQuery query) {
+        flush();
+        notForService.add(ticket);
+        handle(new ClientEvent.Prove(ticket, query, Optional.empty()));
     }
 
     /** The configuration that the client knows. */
@@ -184,7 +191,9 @@ public final class ClientDriver {
 
     /** The client forgets this invocation: nobody will know how it ended. */
     public void giveUp(long ticket) {
-        world.show(new Observation.GaveUp(world.now(), client, session, ticket));
+        if (!notForService.contains(ticket)) {
+            world.show(new Observation.GaveUp(world.now(), client, session, ticket));
+        }
     }
 
     /** Nothing happens any more. */
@@ -234,16 +243,14 @@ public final class ClientDriver {
         } else if (effect instanceof ClientEffect.Complete complete) {
             world.coverage().count("invocation completes: " + complete.result().outcome());
 
-            if (!changes.contains(complete.ticket())) {
+            if (!notForService.contains(complete.ticket())) {
                 world.show(new Observation.Completed(
                         world.now(), client, session, complete.ticket(), complete.result(), requestAnswered(event)));
             }
             listener.ended(complete.ticket(), Optional.of(complete.result()));
         } else if (effect instanceof ClientEffect.Fail fail) {
             world.coverage().count("invocation fails: " + fail.reason());
-            if (!changes.contains(fail.ticket())) {
-                giveUp(fail.ticket());
-            }
+            giveUp(fail.ticket());
             listener.ended(fail.ticket(), Optional.empty());
         } else if (effect instanceof ClientEffect.Contradicted contradicted) {
             world.note(Situation.CLIENT_CATCHES_LIAR, client, "finds " + contradicted.replica() + " faulty");
@@ -257,6 +264,7 @@ public final class ClientDriver {
             lastSubmitted = Optional.of(message.id());
             if (!message.isForService()) {
                 world.changes().add(message.id());
+                world.show(new Observation.SubmittedToReplicas(world.now(), message.id()));
             } else {
                 world.show(new Observation.Submitted(world.now(), message.id(), message.operation()));
             }

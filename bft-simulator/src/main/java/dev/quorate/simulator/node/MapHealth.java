@@ -5,6 +5,7 @@ import dev.quorate.core.map.MapStore;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.situation.Situation;
@@ -84,6 +85,11 @@ public final class MapHealth {
     /** Whether the replica runs, and its newest state lacks nodes or it knows of other damage. */
     public boolean needsRepair() {
         return engine.isOpen() && (!store.isUsable() || !audit.isNewestWhole());
+    }
+
+    /** The keys of the engine's records, in their order; none while the replica is down. */
+    public List<Bytes> keys() {
+        return engine.isOpen() ? engine.keys() : List.of();
     }
 
     long writes() {

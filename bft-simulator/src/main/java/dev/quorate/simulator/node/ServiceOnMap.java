@@ -1,22 +1,28 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotPart;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.kernel.Randomness;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -45,6 +51,18 @@ public class ServiceOnMap extends MapService {
         /** The same results, at less cost. */
         public Shape withoutBallast() {
             return new Shape(holdsRegisters, 0, 0);
+        }
+
+        /** A key or a range that a client may want proven. */
+        public ProofQuery randomQuery(Randomness random) {
+            int number = random.below(ballastKeys + 1);
+            return switch (random.below(4)) {
+                case 0 -> ProofQuery.key(REGISTERS);
+                case 1 -> ProofQuery.key(Ballast.key(number));
+                case 2 -> new ProofQuery(Ballast.key(number), Optional.empty(), random.between(1, 8));
+                default ->
+                    ProofQuery.range(Ballast.key(number), Optional.of(Ballast.key(number + random.between(1, 20))));
+            };
         }
     }
 
@@ -86,9 +104,30 @@ public class ServiceOnMap extends MapService {
     }
 
     @Override
+    protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
+        return true;
+    }
+
+    /** Records the snapshot, so that the parts of a {@link LargeState} stay parts. */
+    @Override
     protected StateView freezeFields() throws IOException {
-        Bytes fields = snapshotOf(wrapped);
-        return out -> out.write(fields.unsafeArray());
+        List<StateView> pieces = new ArrayList<>();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        wrapped.snapshot(new SnapshotWriter(bytes) {
+            @Override
+            public void writePart(SnapshotPart part) {
+                byte[] before = bytes.toByteArray();
+                bytes.reset();
+                pieces.add(to -> to.write(before));
+                pieces.add(to -> to.writePart(part));
+            }
+        });
+        pieces.add(bytes::writeTo);
+        return out -> {
+            for (StateView piece : pieces) {
+                piece.write(out);
+            }
+        };
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientEvent;
@@ -28,6 +29,8 @@ import java.util.function.Predicate;
 public final class SimClient implements SimNetwork.Node {
     private static final int MANY_EPOCHS = 10;
 
+    private static final double SHARE_OF_PROOFS = 0.15;
+
     private final World world;
     private final ClientId id;
     private final Peer peer;
@@ -47,6 +50,9 @@ public final class SimClient implements SimNetwork.Node {
 
     private int remaining;
     private boolean lastRound;
+
+    /** The map of which it asks for proofs; empty if it asks for none. */
+    private Optional<ServiceOnMap.Shape> proven = Optional.empty();
 
     /** @param reads which operations it does not have ordered */
     public SimClient(World world, ClientId id, ClientPlan plan, OperationGenerator generator, Predicate<Bytes> reads) {
@@ -74,6 +80,11 @@ public final class SimClient implements SimNetwork.Node {
      */
     public void setClock(Duration ahead) {
         clockAhead = Math.max(0, ahead.toHours());
+    }
+
+    /** From now on some of its calls ask for proofs of a map with this shape. */
+    public void askForProofs(ServiceOnMap.Shape shape) {
+        proven = Optional.of(shape);
     }
 
     /** Begins. */
@@ -155,6 +166,11 @@ public final class SimClient implements SimNetwork.Node {
 
     long nextTicket() {
         return ++lastTicket;
+    }
+
+    /** Empty unless its next call asks for a proof. */
+    Optional<ProofQuery> nextQuery() {
+        return proven.filter(shape -> random.chance(SHARE_OF_PROOFS)).map(shape -> shape.randomQuery(random));
     }
 
     Bytes nextOperation() {

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
@@ -70,8 +71,13 @@ final class SimSession implements ClientDriver.Listener {
         }
         remaining--;
         long ticket = client.nextTicket();
-        Bytes operation = client.nextOperation();
         outstanding.add(ticket);
+        Optional<ProofQuery> query = client.nextQuery();
+        if (query.isPresent()) {
+            driver.prove(ticket, query.get());
+            return;
+        }
+        Bytes operation = client.nextOperation();
         if (client.reads(operation)) {
             driver.read(ticket, operation);
         } else {

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Replicas and clients with one mistake each. */
 public final class BrokenCores {
@@ -152,10 +153,15 @@ public final class BrokenCores {
 
     /** Replicas that do not say some things. */
     public static CoreFactory notSaying(Predicate<Effect> unsaid) {
+        return rewriting(effect -> Stream.of(effect).filter(unsaid.negate()));
+    }
+
+    /** Replicas that do something else in the place of each effect. */
+    public static CoreFactory rewriting(Function<Effect, Stream<Effect>> instead) {
         return wrapped(right -> new ReplicaProtocol() {
             @Override
             public List<Effect> handle(Event event) {
-                return right.handle(event).stream().filter(unsaid.negate()).toList();
+                return right.handle(event).stream().flatMap(instead).toList();
             }
 
             @Override

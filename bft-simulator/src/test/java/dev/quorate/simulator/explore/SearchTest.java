@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.broken.BrokenMinParts;
 import dev.quorate.simulator.broken.BrokenParts;
 import dev.quorate.simulator.node.CoreFactory;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +68,23 @@ final class SearchTest {
 
         assertThat(result.counterexample().orElseThrow().violation().explanation())
                 .contains("overflow");
+    }
+
+    @Test
+    void anExceptionWithoutAStackTraceIsAViolationToo() {
+        CoreFactory fragile = new CoreFactory() {
+            @Override
+            public StoreProvider store(StoreProvider files) {
+                ArithmeticException thrown = new ArithmeticException("overflow");
+                thrown.setStackTrace(new StackTraceElement[0]);
+                throw thrown;
+            }
+        };
+
+        List<String> events =
+                new Search(world("pbft/client/liar-0"), fragile).undisturbed().play(10, cluster -> {});
+
+        assertThat(events).anyMatch(event -> event.contains("survives-input") && event.contains("overflow"));
     }
 
     @Test

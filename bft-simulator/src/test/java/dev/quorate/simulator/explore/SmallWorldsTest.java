@@ -37,6 +37,7 @@ final class SmallWorldsTest {
                 "minbft/crash/liar-1",
                 "minbft/checkpoint/liar-1",
                 "minbft/transfer/liar-0",
+                "minbft/map-checkpoint/liar-2",
                 "minbft/catch-up/liar-1",
                 "minbft/every-type/liar-0",
                 "minbft/epoch/liar-2",
@@ -86,6 +87,8 @@ final class SmallWorldsTest {
             case "one-view-change", "crash" -> List.of("RequestExecuted", "Commit\\[.*view=view 1");
             case "two-view-changes" -> List.of("RequestExecuted", "Commit\\[.*view=view 2");
             case "checkpoint" -> List.of("CheckpointStable", "ViewEntered\\[view=view 1");
+            case "map-transfer" -> List.of("StatePart.*nodes=.node", "StateTransferFinished");
+            case "map-checkpoint" -> List.of("CheckpointStable");
             case "transfer" -> List.of("StateTransferFinished");
             case "catch-up" -> List.of("replica [0-9] receives from replica [0-9]: Fetch", "RequestExecuted");
             case "every-type" -> List.of("CheckpointStable");

@@ -17,13 +17,17 @@ import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Quorums;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** A client accepts a result only with enough matching replies of its epoch, and leaves that epoch only by a sound HANDOVER. */
 final class ClientDuties {
     private record Session(ClientId client, long session) {}
+
+    private record Call(Session session, long ticket) {}
 
     /** @param stamp empty for a request that is ordered */
     private record Outcome(RequestId request, Optional<SequenceNumber> stamp, Digest result) {}
@@ -32,6 +36,9 @@ final class ClientDuties {
     private final BiConsumer<Invariant, String> breaches;
     /** The replies that each session has received in its present epoch. */
     private final Map<Session, Tally<Outcome>> replies = new HashMap<>();
+
+    /** The calls that ask for a proof. A single answer may end them: see {@link dev.quorate.simulator.check.ProofsChecker}. */
+    private final Set<Call> proofs = new HashSet<>();
 
     ClientDuties(Facts facts, BiConsumer<Invariant, String> breaches) {
         this.facts = facts;
@@ -43,6 +50,8 @@ final class ClientDuties {
         Optional<Outcome> answered = Optional.empty();
         if (step.event() instanceof ClientEvent.EpochBegan) {
             replies.remove(session);
+        } else if (step.event() instanceof ClientEvent.Prove prove) {
+            proofs.add(new Call(session, prove.ticket()));
         } else if (step.event() instanceof ClientEvent.ReplyReceived received) {
             Reply reply = received.reply().message();
             answered = Optional.of(new Outcome(
@@ -55,7 +64,8 @@ final class ClientDuties {
             count(step, answered.get(), received.reply());
         }
         for (ClientEffect effect : step.effects()) {
-            if (effect instanceof ClientEffect.Complete complete) {
+            if (effect instanceof ClientEffect.Complete complete
+                    && (answered.isPresent() || !proofs.contains(new Call(session, complete.ticket())))) {
                 completes(step, answered, complete.result());
             }
         }

@@ -1,0 +1,192 @@
+package dev.quorate.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.ProofsChecker;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.fault.Trigger;
+import dev.quorate.simulator.node.MapDamage;
+import dev.quorate.simulator.situation.Situation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What runs on a map are like. */
+final class MapRunsTest {
+    /** Counts how often it was asked for each name. */
+    private static final class Tally extends MapService {
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) {
+            int count = state.get(operation.bytes()).map(Bytes::length).orElse(0) + 1;
+            state.put(operation.bytes(), Bytes.wrap(new byte[count]));
+            return new byte[] {(byte) count};
+        }
+    }
+
+    private static Simulation tallies() {
+        return Simulation.of(Tally::new, random -> Bytes.wrap(new byte[] {(byte) random.below(20)}));
+    }
+
+    /** The first seed of a small and short run that fits. */
+    private static long seed(Simulation simulation, Predicate<RunPlan> fits) {
+        return LongStream.range(0, 20_000)
+                .filter(seed -> {
+                    RunPlan plan = simulation.plan(seed);
+                    return plan.replicas() <= 4
+                            && plan.clients().size() == 1
+                            && plan.byzantineClients() == 0
+                            && plan.changes().isEmpty()
+                            && !plan.hasStrategies()
+                            && plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 2
+                            && fits.test(plan);
+                })
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean has(RunPlan plan, Fault.Kind kind) {
+        return plan.faults().stream()
+                .anyMatch(fault -> fault.kind() == kind && fault.trigger().isEmpty());
+    }
+
+    @Test
+    void mildRunsHaveAMapOnlyIfAskedFor() {
+        Simulation mild = Simulation.ofRegisters().mild();
+
+        assertThat(LongStream.range(0, 50).mapToObj(mild::plan))
+                .allMatch(plan -> plan.service().map().isEmpty());
+        assertThat(mild.onMap().plan(0).service().map()).isPresent();
+    }
+
+    @Test
+    void aServiceWithoutAMapCannotBePutOnOne() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Simulation.of(SimService::new, SimService::randomOperation)
+                        .onMap())
+                .withMessageContaining("extend MapService");
+    }
+
+    /** A large state has a wrapper in other runs. */
+    @Test
+    void aUsersMapServiceRestartsFromItsEngine() {
+        long seed = seed(tallies(), plan -> plan.stateParts() > 0 && has(plan, Fault.Kind.CRASH));
+        List<Event.Recovered> starts = new ArrayList<>();
+
+        tallies()
+                .watchedBy(world -> world.observe(observation -> {
+                    if (observation instanceof Observation.Began began) {
+                        starts.add(began.memory());
+                    }
+                }))
+                .run(seed)
+                .requireHolds();
+
+        assertThat(starts)
+                .anyMatch(start -> start.state().flatMap(StateImage::map).isPresent());
+    }
+
+    @Test
+    void aUsersMapServiceInMemoryRejoinsAfterEachStop() {
+        long seed = seed(
+                tallies(),
+                plan -> plan.service().map().orElseThrow().inMemory().stream()
+                        .anyMatch(id -> plan.faults().stream()
+                                .anyMatch(fault -> fault.kind() == Fault.Kind.CRASH
+                                        && fault.trigger().isEmpty()
+                                        && fault.group().equals(List.of(new Peer.OfReplica(id))))));
+
+        Coverage coverage = tallies().run(seed).requireHolds().coverage();
+
+        assertThat(coverage.of("store: LOST")).isPositive();
+        assertThat(coverage.of(Situation.REJOINED.description())).isPositive();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDamagedMapIsRepairedAlikeEachTime(Protocol protocol) {
+        Simulation simulation = Simulation.ofRegisters().onMap().protocol(protocol);
+        long seed = seed(
+                simulation,
+                plan -> plan.faults().stream()
+                        .anyMatch(fault -> fault.kind() == Fault.Kind.DAMAGED_MAP
+                                && fault.trigger()
+                                        .filter(at -> at.moment() == Trigger.Moment.STORES_MAP && at.occurrence() < 4)
+                                        .isPresent()
+                                && List.of(MapDamage.values()).get(fault.strength() - 1) == MapDamage.CORRUPT_FILES));
+
+        SimulationResult result = simulation.run(seed).requireHolds();
+
+        assertThat(result.coverage().of(Situation.MAP_REPAIRED.description())).isPositive();
+        assertThat(result.replay()).contains("--map");
+        assertThat(simulation.run(seed).digest()).isEqualTo(result.digest());
+    }
+
+    @Test
+    void proofsAreComparedWithTheServiceAndWithEarlierCalls() {
+        Simulation simulation = Simulation.ofRegisters().onMap();
+        long seed = seed(
+                simulation,
+                plan -> plan.clients().get(0).operations() > 30
+                        && plan.service().maxPaddingBytes() == 0
+                        && plan.service().map().orElseThrow().proofs());
+        List<Observation> history = new ArrayList<>();
+        RunPlan plan = simulation
+                .watchedBy(world -> world.observe(history::add))
+                .run(seed)
+                .requireHolds()
+                .plan();
+        Supplier<MapService> right =
+                new RunServices(SimService::new, plan).proven().orElseThrow();
+
+        assertThat(check(right, plan, history)).isEmpty();
+        assertThat(check(Tally::new, plan, history).orElseThrow().explanation()).contains("where the service has");
+        assertThat(check(right, plan, withLateCall(history)).orElseThrow().explanation())
+                .contains("is older than");
+    }
+
+    private static Optional<Violation> check(Supplier<MapService> services, RunPlan plan, List<Observation> history) {
+        ProofsChecker checker = new ProofsChecker(services, plan.limits(), SimService::isRead);
+        history.forEach(checker::observe);
+        return checker.finish();
+    }
+
+    /** The same history after another client's call has completed, at a position that no proof reaches. */
+    private static List<Observation> withLateCall(List<Observation> history) {
+        RequestId request = new RequestId(new ClientId(99), 1, 1);
+        List<Observation> longer = new ArrayList<>(List.of(
+                new Observation.Executed(
+                        0,
+                        new ReplicaId(0),
+                        new SequenceNumber(1_000_000),
+                        List.of(request),
+                        Digest.sha256(new byte[0])),
+                new Observation.Completed(0, request.client(), 1, 1, Result.ok(Bytes.EMPTY), Optional.of(request))));
+        longer.addAll(history);
+        return longer;
+    }
+}

@@ -1,0 +1,67 @@
+package dev.quorate.simulator.broken;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.simulator.Simulation;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.explore.Depth;
+import dev.quorate.simulator.explore.Exploration;
+import dev.quorate.simulator.explore.Search;
+import dev.quorate.simulator.explore.SmallWorld;
+import dev.quorate.simulator.explore.SmallWorlds;
+import dev.quorate.simulator.node.CoreFactory;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs on a map notice each mistake in how replicas keep it. */
+final class BrokenMapsTest {
+    private static final int MAX_RUNS = 60;
+
+    static Stream<Arguments> mistakesOfEveryRun() {
+        return Stream.of(
+                Arguments.of("before its map is durable", BrokenMaps.withoutSync()),
+                Arguments.of("does not match its digest|is missing or wrong", BrokenMaps.believingNodes()));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mistakesOfEveryRun")
+    void anUndisturbedTransferShows(String words, CoreFactory cores) {
+        SmallWorld world = SmallWorlds.all().stream()
+                .filter(one -> one.name().equals("minbft/map-transfer/liar-0"))
+                .findFirst()
+                .orElseThrow();
+
+        Exploration result = new Search(world, cores).run(new Depth(0, 0));
+
+        assertThat(result.counterexample().orElseThrow().violation().explanation())
+                .containsPattern(words);
+    }
+
+    static Stream<Arguments> rareMistakes() {
+        return Stream.of(
+                Arguments.of("nodes that no state", BrokenMaps.releasingNothing()),
+                Arguments.of("is missing or wrong", BrokenMaps.releasingTheStableMap()),
+                Arguments.of("offers a peer", BrokenMaps.ignoringTheLease()),
+                Arguments.of("has not repaired its state", BrokenMaps.withoutScrubbing()));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("rareMistakes")
+    @Tag("long")
+    void aFewRunsShow(String words, CoreFactory cores) {
+        Simulation simulation = Simulation.ofRegisters().onMap().replicas(4).cores(cores);
+
+        Optional<Violation> first = LongStream.range(0, MAX_RUNS)
+                .mapToObj(seed -> simulation.run(seed).violation())
+                .filter(Optional::isPresent)
+                .findFirst()
+                .orElse(Optional.empty());
+
+        assertThat(first.orElseThrow().explanation()).contains(words);
+    }
+}
