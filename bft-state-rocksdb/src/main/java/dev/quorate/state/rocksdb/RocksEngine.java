@@ -99,9 +99,7 @@ final class RocksEngine implements StateEngine {
     @Override
     public void setAside() throws StoreException {
         change(lock.writeLock(), () -> {
-            Database damaged = database;
-            database = null;
-            damaged.close();
+            closeDatabase();
             moveAside();
             openSalvage();
         });
@@ -141,6 +139,14 @@ final class RocksEngine implements StateEngine {
         change(lock.readLock(), () -> delete(old)); // This may take long, and reads go on meanwhile.
     }
 
+    private void closeDatabase() throws IOException {
+        Database open = database;
+        database = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
     private void closeSalvage() {
         if (salvage != null) {
             salvage.close();
@@ -164,12 +170,10 @@ final class RocksEngine implements StateEngine {
     @Override
     public void close() throws StoreException {
         lock.writeLock().lock();
-        Database last = database;
-        try (tuning;
-                last) {
+        try (tuning) {
             closed = true;
-            database = null;
             closeSalvage();
+            closeDatabase();
         } catch (IOException e) {
             throw failed(PrivateFiles.explain(e), e);
         } finally {

@@ -27,10 +27,9 @@ final class Salvage implements AutoCloseable {
     private static final int MAX_OPEN_TABLES = 256;
 
     /** A table file and its range of keys. An end of the range is null if its block is unreadable. */
-    private record Table(Path file, byte[] first, byte[] last) {
-        boolean mayHold(byte[] key) {
-            return (first == null || Arrays.compareUnsigned(first, key) <= 0)
-                    && (last == null || Arrays.compareUnsigned(key, last) <= 0);
+    private record Table(Path file, Bytes first, Bytes last) {
+        boolean mayHold(Bytes key) {
+            return (first == null || first.compareTo(key) <= 0) && (last == null || key.compareTo(last) <= 0);
         }
     }
 
@@ -60,12 +59,12 @@ final class Salvage implements AutoCloseable {
     private void addTable(Path file) {
         try (SstFileReaderIterator records = reader(file).newIterator(scanning)) {
             records.seekToFirst();
-            byte[] first = records.isValid() ? records.key() : null;
+            Bytes first = records.isValid() ? Bytes.wrap(records.key()) : null;
             if (first == null && isSound(records)) {
                 return; // It holds only deletions.
             }
             records.seekToLast();
-            tables.add(new Table(file, first, records.isValid() ? records.key() : null));
+            tables.add(new Table(file, first, records.isValid() ? Bytes.wrap(records.key()) : null));
         } catch (RocksDBException e) {
             LOG.warn("Nothing can be salvaged from {}: {}", file, e.getMessage());
         }
@@ -97,7 +96,7 @@ final class Salvage implements AutoCloseable {
         byte[] key = wanted.unsafeArray();
         byte[] value = fromWals(key);
         for (int i = 0; value == null && i < tables.size(); i++) {
-            if (tables.get(i).mayHold(key)) {
+            if (tables.get(i).mayHold(wanted)) {
                 value = fromTable(tables.get(i).file(), key);
             }
         }
