@@ -45,7 +45,7 @@ record BenchState(int mib, int entryBytes) {
         for (long first = 0; first < entries(); first += most) {
             if (first / most % FILLS_BETWEEN_CHECKS == 0) {
                 awaitSlowReplicas(client.bft());
-                progress.say("filling the store: " + (first * entryBytes >> 20) + " of " + mib + " MiB");
+                progress.say("filling the store: " + ((first * entryBytes) >> 20) + " of " + mib + " MiB");
             }
             underWay.add(client.fill(first, (int) Math.min(most, entries() - first), entryBytes));
             if (underWay.size() == UNDER_WAY) {
