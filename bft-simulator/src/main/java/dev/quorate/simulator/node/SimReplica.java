@@ -148,6 +148,9 @@ public final class SimReplica implements SimNetwork.Node {
     public void keepNothing() {
         durability = Durability.MEMORY;
         mayForget = true;
+        if (world.usigs().of(id).durability() == UsigDurability.LOG) {
+            world.usigs().set(id, UsigDurability.DURABLE); // There is no log that could hold its counter.
+        }
     }
 
     /** Whether the checkers see what it does. */

@@ -190,23 +190,31 @@ final class VirtualService {
             write(snapshot, done);
             return;
         }
-        owner.survives(() -> {
-            try {
-                snapshot.storeMap();
-                owner.map().onStored(at);
-                owner.afterDisk(() -> later(mapNanos(), () -> write(snapshot, done)));
-            } catch (MapDamagedException e) {
-                snapshot.close();
-                done.accept(new Event.StateDamaged(e.getMessage()));
-            }
+        unlessDamaged(snapshot, done, () -> {
+            snapshot.storeMap();
+            owner.map().onStored(at);
+            owner.afterDisk(() -> later(mapNanos(), () -> write(snapshot, done)));
         });
     }
 
     private void write(ServiceRunner.PendingSnapshot snapshot, Consumer<Event> done) {
-        owner.survives(() -> {
+        unlessDamaged(snapshot, done, () -> {
             Event.SnapshotTaken taken = snapshot.write();
             snapshot.close();
             owner.keep(taken.sequenceNumber(), taken.image(), () -> done.accept(taken));
+        });
+    }
+
+    /** Runs a step of a snapshot. A damaged map ends the snapshot. */
+    private void unlessDamaged(
+            ServiceRunner.PendingSnapshot snapshot, Consumer<Event> done, EffectQueue.StoreAction step) {
+        owner.survives(() -> {
+            try {
+                step.run();
+            } catch (MapDamagedException e) {
+                snapshot.close();
+                done.accept(new Event.StateDamaged(e.getMessage()));
+            }
         });
     }
 
