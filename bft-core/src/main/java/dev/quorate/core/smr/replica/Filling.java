@@ -11,7 +11,7 @@ import dev.quorate.core.smr.execution.Execution;
  * A replica needs that to {@linkplain OrderlyStop stop}, and a client to get a proof.
  *
  * <p>Budget: one request costs up to {@code K} null batches, so the primary rests after each fill before it begins one for
- * clients. That limits them to about 20 null batches in a status interval, fewer than one client can cause with ordinary requests.
+ * clients. All clients together get at most {@value #POSITIONS_PER_TICK} null batches for each status interval of rest.
  */
 final class Filling {
     /** The rest lasts one status interval for this many positions between two checkpoints. */
