@@ -131,7 +131,7 @@ class EarlierReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4e7a5d6-pbft", "58424897-minbft"})
+    @ValueSource(strings = "58424897-minbft")
     void theStoreMigratesAcrossRestarts(String release) throws Exception {
         KvFolder folder = unpack(release);
         start(folder);
@@ -167,6 +167,7 @@ class EarlierReleasesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "4e7a5d6-pbft",
                 "4e7a5d6-minbft",
                 "4e7a5d6-minbft-long",
                 "4e7a5d6-minbft-rejoined",
