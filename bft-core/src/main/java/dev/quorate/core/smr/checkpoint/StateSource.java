@@ -23,14 +23,14 @@ import java.util.TreeMap;
  */
 public final class StateSource {
     /** What one peer gets in an interval: a correct one asks for the next part when it has got one. */
-    private static final long BYTES_IN_AN_INTERVAL = 4L * StateTransfer.PARTS_FOR_EACH_PEER * StateImage.CHUNK_BYTES;
+    private static final long BYTES_IN_AN_INTERVAL = 4L * PartRequests.PARTS_FOR_EACH_PEER * StateImage.CHUNK_BYTES;
     /** What an answer costs even if the part is smaller. */
     private static final int LEAST_BYTES = 16 << 10;
 
     /** What finding a node in the engine costs, beside its length. */
     private static final int NODE_BYTES = 2 << 10;
 
-    private static final int READS_FOR_EACH_PEER = 2 * StateTransfer.PARTS_FOR_EACH_PEER;
+    private static final int READS_FOR_EACH_PEER = 2 * PartRequests.PARTS_FOR_EACH_PEER;
 
     private final ReplicaId self;
     private final Sealer sealer;

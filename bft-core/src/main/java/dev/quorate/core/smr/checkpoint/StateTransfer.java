@@ -21,15 +21,9 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,47 +35,23 @@ import java.util.TreeSet;
  * Liskov 2002, section 5.3); {@link StateSource} serves it.
  *
  * <p>Every part is checked when it arrives: the manifest against the checkpoint's root, a chunk against the manifest.
- * (If the manifest has pages, its top comes first, then the pages like chunks, and then the chunks.) All peers are
- * asked for the manifest, so that a silent one delays nothing and all of them keep the state; the chunks are shared out
- * among them. A peer that sends a wrong part is not asked any more during this transfer; one that answers nothing for a
- * status interval has its parts given to others. A peer that answers only a few requests must not stall the transfer,
- * because the others keep the state only while they are asked for parts. So once every missing chunk has been
- * requested, overdue ones are also requested from other peers. If the others move on, so that nobody has the target any
- * more, the transfer goes on with the next stable checkpoint and keeps the chunks that are the same there. If at most
- * {@code f} peers still serve the target after {@value HeldStates#LONGEST_WAIT_TICKS} ticks, all are asked again, for the
- * newest one: those few may be faulty, and trickle parts for ever. If no peer answers, the timeout grows.
+ * If the manifest has pages, its top comes first, then the pages like chunks, and then the chunks. {@link PartRequests} decides whom
+ * to ask. If the others move on, so that too few have the target, the transfer switches to the newest stable checkpoint, and keeps
+ * the chunks that are the same there.
  *
  * <p>If the state has a map, its root comes with the manifest, and {@link MapFetch} adds parts with the nodes that are missing.
  *
  * <p>When the epoch ends, the chunks are {@linkplain Carryover carried over}, and the next epoch's transfer fetches only the rest.
- *
- * <p>Bound: {@value #PARTS_FOR_EACH_PEER} parts are requested from each peer at a time. A part is requested from at
- * most one more peer per timeout, so that slow links do not carry everything many times.
  */
 public final class StateTransfer {
-    static final int PARTS_FOR_EACH_PEER = 16;
-    /** Below the time for which peers keep a state that somebody is fetching. */
-    private static final long LONGEST_PATIENCE_TICKS = 16;
-    /** The first part: see {@link StateImage#part}. */
-    static final int MANIFEST = 0;
-
     private final ReplicaId self;
-    private final int n;
-    private final int weakQuorum;
     private final Sealer sealer;
     private final Checkpoints checkpoints;
     private final Execution execution;
     private final Effects effects;
-
-    /** The peers that were asked for a part and have not answered, and when the last of them was asked. */
-    private static final class Inquiry {
-        private final Set<ReplicaId> of = new TreeSet<>();
-        private long since;
-    }
+    private final PartRequests requests;
 
     private StableCertificate target;
-    /** The tick at which it became the target. */
-    private long targetSince;
 
     /** The manifest, or its top as long as pages are missing; null if neither is there. */
     private Bytes manifest;
@@ -97,23 +67,8 @@ public final class StateTransfer {
 
     private long mapFetches;
 
-    /** The peers that have been asked for the missing manifest. */
-    private final Set<ReplicaId> askedForManifest = new TreeSet<>();
-    /** The part numbers of the chunks not yet requested; only the first of identical chunks. */
-    private final NavigableSet<Integer> missing = new TreeSet<>();
     /** The chunks of this transfer and of earlier, unfinished ones. */
     private final NavigableMap<Digest, Bytes> chunks = new TreeMap<>();
-    /** The parts that were asked for and are not there. */
-    private final NavigableMap<Integer, Inquiry> asked = new TreeMap<>();
-    /** The tick since which each peer has been silent. */
-    private final Map<ReplicaId, Long> silentSince = new TreeMap<>();
-
-    private long tick;
-    private long patienceTicks;
-
-    private final Set<ReplicaId> liars = new TreeSet<>();
-    /** Peers that lack the target or did not answer. All are tried again when no other peer is left. */
-    private final Set<ReplicaId> useless = new TreeSet<>();
 
     /** The state that the service is getting; null if it is not. Kept here: the others may move on meanwhile. */
     private StateImage installing;
@@ -130,8 +85,7 @@ public final class StateTransfer {
             Execution execution,
             Effects effects) {
         this.self = self;
-        this.n = n;
-        this.weakQuorum = weakQuorum;
+        this.requests = new PartRequests(self, n, weakQuorum, this::send);
         this.sealer = sealer;
         this.checkpoints = checkpoints;
         this.execution = execution;
@@ -167,80 +121,22 @@ public final class StateTransfer {
             return;
         }
         if (target == null) {
-            liars.clear();
-            patienceTicks = 1;
+            requests.onNewTransfer();
             effects.report(new Notice.StateTransferStarted(stable.sequenceNumber()));
         }
         target = stable;
-        targetSince = tick;
-        forgetParts();
-        useless.clear();
-        ask();
+        forgetManifest();
+        requests.onNewTarget();
+        requests.ask();
     }
 
-    private void forgetParts() {
+    private void forgetManifest() {
         manifest = null;
         digests = List.of();
         map = Optional.empty();
-        missing.clear();
-        askedForManifest.clear();
-        asked.clear();
     }
 
-    /** Requests the missing parts from peers that may have them. */
-    private void ask() {
-        List<ReplicaId> peers = new ArrayList<>();
-        for (int i = 1; i < n; i++) {
-            ReplicaId peer = new ReplicaId((self.value() + i) % n);
-            if (!liars.contains(peer) && !useless.contains(peer)) {
-                peers.add(peer);
-            }
-        }
-        if (manifest == null) {
-            peers.stream().filter(askedForManifest::add).forEach(peer -> ask(peer, MANIFEST, true));
-        } else {
-            shareOut(peers);
-        }
-    }
-
-    /** Assigns chunks round-robin to the peers that are not busy. */
-    private void shareOut(List<ReplicaId> peers) {
-        Map<ReplicaId, Integer> busy = new TreeMap<>();
-        asked.values().forEach(inquiry -> inquiry.of.forEach(peer -> busy.merge(peer, 1, Integer::sum)));
-        Deque<ReplicaId> turns = new ArrayDeque<>(peers);
-        while (!missing.isEmpty() && !turns.isEmpty()) {
-            ReplicaId peer = turns.remove();
-            if (busy.getOrDefault(peer, 0) < PARTS_FOR_EACH_PEER) {
-                ask(peer, missing.pollFirst(), busy);
-                turns.add(peer);
-            }
-        }
-        if (missing.isEmpty()) {
-            asked.forEach((part, inquiry) -> askAnother(part, inquiry, peers, busy));
-        }
-    }
-
-    /** If the part is overdue, requests it from the least busy peer that has not been asked for it. */
-    private void askAnother(int part, Inquiry inquiry, List<ReplicaId> peers, Map<ReplicaId, Integer> busy) {
-        if (tick - inquiry.since > patienceTicks) {
-            peers.stream()
-                    .filter(peer -> !inquiry.of.contains(peer) && busy.getOrDefault(peer, 0) < PARTS_FOR_EACH_PEER)
-                    .min(Comparator.comparing(peer -> busy.getOrDefault(peer, 0)))
-                    .ifPresent(peer -> ask(peer, part, busy));
-        }
-    }
-
-    private void ask(ReplicaId peer, int part, Map<ReplicaId, Integer> busy) {
-        Inquiry inquiry = asked.computeIfAbsent(part, missingPart -> new Inquiry());
-        inquiry.of.add(peer);
-        inquiry.since = tick;
-        ask(peer, part, busy.merge(peer, 1, Integer::sum) == 1);
-    }
-
-    private void ask(ReplicaId peer, int part, boolean first) {
-        if (first) {
-            silentSince.put(peer, tick);
-        }
+    private void send(ReplicaId peer, int part) {
         FetchState fetch = new FetchState(self, target.sequenceNumber(), part, nodesOf(part));
         effects.add(new Effect.Send(peer, sealer.seal(fetch)));
     }
@@ -249,46 +145,28 @@ public final class StateTransfer {
         return map.map(fetch -> fetch.nodesOf(part)).orElse(List.of());
     }
 
-    /** Releases the parts requested from {@code peer}, so that other peers are asked for them. */
-    private void takeBack(ReplicaId peer) {
-        asked.entrySet().removeIf(entry -> {
-            Set<ReplicaId> of = entry.getValue().of;
-            return of.remove(peer) && of.isEmpty() && missing.add(entry.getKey());
-        });
-    }
-
     public void onPart(Verified<StatePart> received) {
         StatePart part = received.message();
         ReplicaId peer = part.replica();
-        boolean late = part.part() == MANIFEST && manifest != null;
-        // A late answer from a peer asked earlier is just as good. A peer that has lied once is ignored.
         boolean expected = target != null
                 && installing == null
                 && part.sequenceNumber().equals(target.sequenceNumber())
-                && !liars.contains(peer)
                 && part.nodes().equals(nodesOf(part.part()))
-                && (late ? askedForManifest.contains(peer) : isWanted(part.part()));
+                && requests.expects(peer, part.part());
         if (!expected) {
             effects.reject(RejectionReason.UNEXPECTED, received);
             return;
         }
-        silentSince.put(peer, tick);
-        if (part.part() == MANIFEST) {
-            askedForManifest.remove(peer);
-        }
+        requests.onAnswer(peer, part.part());
         if (part.content().isEmpty()) {
-            useless.add(peer);
-            takeBack(peer);
-        } else if (late) {
+            requests.onUseless(peer);
+        } else if (part.part() == PartRequests.MANIFEST && manifest != null) {
             return; // Somebody else was faster.
         } else if (accept(part)) {
-            asked.remove(part.part());
-            missing.remove(part.part());
+            requests.onVerified(part.part());
         } else {
             effects.reject(RejectionReason.WRONG_DIGEST, received);
-            liars.add(peer);
-            useless.remove(peer);
-            takeBack(peer);
+            requests.onLie(peer);
         }
         proceed();
     }
@@ -296,7 +174,7 @@ public final class StateTransfer {
     /** The engine has stored nodes of the map, and names more that it lacks. */
     public void onImported(Event.NodesImported imported) {
         if (map.isPresent() && map.get().number() == imported.fetch()) {
-            missing.addAll(map.get().onStep(imported.progress()));
+            map.get().onStep(imported.progress()).forEach(requests::add);
             proceed();
         }
     }
@@ -306,10 +184,10 @@ public final class StateTransfer {
         if (endIfNotNeeded()) {
             return;
         }
-        if (isComplete() && hasPages()) {
+        if (requests.isDone() && hasPages()) {
             putTogether();
         }
-        if (map.map(MapFetch::isWhole).orElse(true) && isComplete()) {
+        if (map.map(MapFetch::isWhole).orElse(true) && requests.isDone()) {
             install();
             return;
         }
@@ -317,17 +195,13 @@ public final class StateTransfer {
         if (hasNewer()) {
             giveUpIfHopeless();
         }
-        ask();
-    }
-
-    private boolean isWanted(int part) {
-        return part == MANIFEST || asked.containsKey(part) || missing.contains(part);
+        requests.ask();
     }
 
     private boolean accept(StatePart part) {
         if (!part.nodes().isEmpty()) {
             return map.orElseThrow().accept(part.part(), part.content());
-        } else if (part.part() != MANIFEST) {
+        } else if (part.part() != PartRequests.MANIFEST) {
             Digest digest = Digest.sha256(part.content());
             if (!digest.equals(digests.get(part.part() - firstPart))) {
                 return false;
@@ -342,7 +216,7 @@ public final class StateTransfer {
             return false;
         }
         mapRoot = Manifest.mapOf(part.content());
-        want(top, named.get(), MANIFEST + 1);
+        want(top, named.get(), PartRequests.MANIFEST + 1);
         return true;
     }
 
@@ -361,7 +235,7 @@ public final class StateTransfer {
         wanted.removeAll(chunks.keySet());
         for (int i = 0; i < digests.size(); i++) {
             if (wanted.remove(digests.get(i))) {
-                missing.add(first + i);
+                requests.add(first + i);
             }
         }
     }
@@ -369,11 +243,6 @@ public final class StateTransfer {
     /** Whether only the top of the manifest is there. */
     private boolean hasPages() {
         return Manifest.pageDigests(manifest).isPresent();
-    }
-
-    /** Whether all parts named by the manifest, or by its top, have arrived. */
-    private boolean isComplete() {
-        return manifest != null && missing.isEmpty() && asked.isEmpty();
     }
 
     /** All pages of the manifest are there: the chunks are next. */
@@ -415,7 +284,7 @@ public final class StateTransfer {
     private void end() {
         installing = null;
         target = null;
-        forgetParts();
+        forgetManifest();
     }
 
     /** The service has the state: the replica goes on from there. Returns whether a divergence was repaired. */
@@ -443,44 +312,22 @@ public final class StateTransfer {
 
     /** A status interval has passed: unanswered requests go to other peers. */
     public void onTick() {
-        tick++;
+        requests.onTick();
         if (!isRunning()) {
             chunks.clear(); // Those of a transfer that has become unnecessary.
         }
         if (target == null || installing != null || endIfNotNeeded()) {
             return;
         }
-        // Peers marked useless earlier stay marked: otherwise two silent ones would be asked in turn for ever.
-        Set<ReplicaId> waitedFor = new TreeSet<>();
-        asked.values().forEach(inquiry -> waitedFor.addAll(inquiry.of));
-        if (manifest == null) {
-            waitedFor.addAll(askedForManifest);
-        }
-        for (ReplicaId peer : waitedFor) {
-            if (tick - silentSince.get(peer) > patienceTicks) {
-                useless.add(peer);
-                askedForManifest.remove(peer);
-                takeBack(peer);
-            }
-        }
+        requests.dropSilentPeers();
         giveUpIfHopeless();
-        ask();
+        requests.ask();
     }
 
     /** Switches to the newest stable checkpoint, or retries the silent peers; either way with a longer timeout. */
     private void giveUpIfHopeless() {
-        int left = n - 1 - useless.size() - liars.size();
-        boolean tooLong = tick - targetSince >= HeldStates.LONGEST_WAIT_TICKS;
-        if (left == 0 || (left < weakQuorum && tooLong)) {
-            if (tooLong) {
-                targetSince = tick; // Or a dead peer would be given the last part again at each timeout.
-            }
-            useless.clear();
-            askedForManifest.clear();
-            patienceTicks = Math.min(2 * patienceTicks, LONGEST_PATIENCE_TICKS);
-            if (hasNewer()) {
-                start(checkpoints.certificate());
-            }
+        if (requests.startOverIfHopeless() && hasNewer()) {
+            start(checkpoints.certificate());
         }
     }
 

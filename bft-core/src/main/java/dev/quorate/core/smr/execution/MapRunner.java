@@ -59,6 +59,11 @@ public final class MapRunner {
         return map.map(own -> own.store().statistics());
     }
 
+    /** Whether the map has met a fault, so that what the service has just returned or thrown means nothing. */
+    boolean hasFault() {
+        return map.isPresent() && !map.get().store().isUsable();
+    }
+
     private MapStore store() throws IOException {
         return map.orElseThrow(MapRunner::needsMapService).store();
     }

@@ -9,18 +9,12 @@ import dev.quorate.core.PredictingService;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.SnapshotReader;
-import dev.quorate.core.StateView;
 import dev.quorate.core.map.MapDamagedException;
-import dev.quorate.core.map.MapRoot;
-import dev.quorate.core.map.MapStore;
 import dev.quorate.core.map.ServiceMap;
-import dev.quorate.core.map.Tree;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -28,7 +22,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -51,21 +44,19 @@ public final class ServiceRunner {
     private final Optional<ServiceMap> map;
 
     private final MapRunner maps;
+    private final ServiceStates states;
     private volatile int maxResultBytes;
     private volatile int maxPredictionBytes;
     /** How many exceptions of each type the service has thrown, by kind of call. */
     private final Map<String, Long> failures = new TreeMap<>();
 
     private SequenceNumber executed = SequenceNumber.ZERO;
-    /** Shares its chunks with the next one where they are equal. */
-    private volatile StateImage lastImage;
-    /** Where it was taken. */
-    private volatile SequenceNumber lastImageAt = SequenceNumber.ZERO;
 
     public ServiceRunner(ReplicatedService service, Limits limits) {
         this.service = service;
         map = service instanceof MapService own ? Optional.of(own.serviceMap()) : Optional.empty();
         maps = new MapRunner(map);
+        states = new ServiceStates(service, map, maps);
         use(limits);
     }
 
@@ -123,11 +114,6 @@ public final class ServiceRunner {
         return judge((Effect.Judge) question);
     }
 
-    /** Whether the map has met a fault, so that what the service has just returned or thrown means nothing. */
-    private boolean isMapUnusable() {
-        return map.isPresent() && !map.get().store().isUsable();
-    }
-
     private void checkMap(SequenceNumber at) {
         try {
             if (map.isPresent()) {
@@ -176,7 +162,7 @@ public final class ServiceRunner {
     /** Reads in the present state. */
     public Event.ReadDone read(Effect.Read effect) {
         Event.ReadDone done = askService(effect);
-        return isMapUnusable()
+        return maps.hasFault()
                 ? new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED))
                 : done;
     }
@@ -225,7 +211,7 @@ public final class ServiceRunner {
 
     /** Logs the 1st, 2nd, 4th, 8th and so on of each type: clients can cause any number of them. */
     private void log(String what, Object where, Exception e) {
-        if (isMapUnusable()) {
+        if (maps.hasFault()) {
             return; // The service is not to blame.
         }
         long times = failures.merge(what + " " + e.getClass().getName(), 1L, Long::sum);
@@ -238,7 +224,7 @@ public final class ServiceRunner {
 
     public Event.Predicted predict(Effect.Predict effect) {
         Bytes prediction = prediction(effect);
-        return new Event.Predicted(effect.sequenceNumber(), effect.view(), isMapUnusable() ? Bytes.EMPTY : prediction);
+        return new Event.Predicted(effect.sequenceNumber(), effect.view(), maps.hasFault() ? Bytes.EMPTY : prediction);
     }
 
     private Bytes prediction(Effect.Predict effect) {
@@ -266,7 +252,7 @@ public final class ServiceRunner {
         } catch (Exception e) {
             log("could not judge the prediction for", effect.sequenceNumber(), e);
         }
-        return new Event.Judged(effect.sequenceNumber(), effect.batch(), accepted && !isMapUnusable());
+        return new Event.Judged(effect.sequenceNumber(), effect.batch(), accepted && !maps.hasFault());
     }
 
     // --- states
@@ -285,99 +271,7 @@ public final class ServiceRunner {
 
     /** The state at this moment; throws if the service cannot write it. */
     public PendingSnapshot takeSnapshot(Effect.TakeSnapshot effect) throws IOException {
-        if (map.isPresent()) {
-            return freezeMap(effect, map.get());
-        }
-        Optional<StateView> frozen = service.freeze();
-        if (frozen.isPresent()) {
-            return new FrozenSnapshot(effect, frozen.get());
-        }
-        StateImage.Builder image = new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage));
-        service.snapshot(image.writer());
-        return () -> taken(effect, image.build());
-    }
-
-    /** If the service fails because its map has a fault, writing the snapshot reports that fault. */
-    private PendingSnapshot freezeMap(Effect.TakeSnapshot effect, ServiceMap own) throws IOException {
-        try {
-            return new MapSnapshot(effect, own);
-        } catch (IOException | RuntimeException e) {
-            if (!isMapUnusable()) {
-                throw e;
-            }
-            return () -> {
-                own.store().check();
-                throw e;
-            };
-        }
-    }
-
-    private Event.SnapshotTaken taken(Effect.TakeSnapshot effect, StateImage image) {
-        lastImage = image;
-        lastImageAt = effect.sequenceNumber();
-        return new Event.SnapshotTaken(effect.sequenceNumber(), image);
-    }
-
-    private class FrozenSnapshot implements PendingSnapshot {
-        private final Effect.TakeSnapshot effect;
-        private final StateView view;
-
-        private FrozenSnapshot(Effect.TakeSnapshot effect, StateView view) {
-            this.effect = effect;
-            this.view = view;
-        }
-
-        @Override
-        public Event.SnapshotTaken write() throws IOException {
-            StateImage.Builder image = new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage));
-            view.write(image.writer());
-            return taken(effect, image.build().with(root()));
-        }
-
-        Optional<MapRoot> root() {
-            return Optional.empty();
-        }
-
-        @Override
-        public void close() {
-            view.close();
-        }
-    }
-
-    /** The fields of a {@link MapService} are written like any view. Its map adds only its root. */
-    private final class MapSnapshot extends FrozenSnapshot {
-        private final SequenceNumber at;
-        private final MapStore store;
-        private final Tree tree;
-
-        /** Null until the map is stored. */
-        private Optional<MapRoot> root;
-
-        private MapSnapshot(Effect.TakeSnapshot effect, ServiceMap map) throws IOException {
-            super(effect, map.freezeFields());
-            at = effect.sequenceNumber();
-            store = map.store();
-            tree = map.freezeTree();
-        }
-
-        @Override
-        public void storeMap() throws IOException {
-            root = store.writeCheckpoint(at, tree);
-        }
-
-        @Override
-        public Event.SnapshotTaken write() throws IOException {
-            try {
-                return super.write();
-            } finally {
-                store.check(); // The view may have read the map. A fault there replaces its result or exception.
-            }
-        }
-
-        @Override
-        Optional<MapRoot> root() {
-            return Objects.requireNonNull(root, "the map is not stored yet");
-        }
+        return states.take(effect);
     }
 
     /**
@@ -387,32 +281,8 @@ public final class ServiceRunner {
      * @throws MapDamagedException if the state's map is damaged or missing
      */
     public Event.StateInstalled install(Effect.InstallState effect) throws IOException {
-        if (isMapUnusable() || !isInService(effect)) {
-            restore(effect.sequenceNumber(), effect.image());
-        }
+        states.install(effect, executed);
         executed = effect.sequenceNumber();
-        lastImage = effect.image();
-        lastImageAt = executed;
         return new Event.StateInstalled(executed);
-    }
-
-    private void restore(SequenceNumber at, StateImage image) throws IOException {
-        SnapshotReader in = new SnapshotReader(image.service());
-        if (map.isPresent()) {
-            map.get().install(at, image.map(), in);
-        } else if (image.map().isPresent()) {
-            throw MapRunner.needsMapService();
-        } else {
-            service.restore(in);
-        }
-    }
-
-    /** Whether the service has that state already, as it does where an epoch ends. */
-    private boolean isInService(Effect.InstallState effect) {
-        SequenceNumber at = effect.sequenceNumber();
-        return lastImage != null
-                && at.equals(executed)
-                && at.equals(lastImageAt)
-                && lastImage.root(at).equals(effect.image().root(at));
     }
 }

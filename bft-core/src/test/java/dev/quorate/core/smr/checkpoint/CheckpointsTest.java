@@ -317,7 +317,7 @@ class CheckpointsTest extends TestParts {
     @Test
     void t5EachPeerGetsABoundedNumberOfAnswersInAnInterval() {
         writes(4, right);
-        int answers = 4 * StateTransfer.PARTS_FOR_EACH_PEER * StateImage.CHUNK_BYTES / (16 << 10);
+        int answers = 4 * PartRequests.PARTS_FOR_EACH_PEER * StateImage.CHUNK_BYTES / (16 << 10);
         Verified<FetchState> fetch = sealed(new FetchState(id(2), seq(4), 2));
 
         Step step = step(() -> repeat(answers + 1, () -> parts.stateSource.onFetch(fetch)));
