@@ -73,7 +73,7 @@ class HeapTest {
         long bytes = 0;
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
-                bytes += sizeOf(file);
+                bytes += Files.isDirectory(file) ? bytesIn(file) : sizeOf(file);
             }
         }
         return bytes;
