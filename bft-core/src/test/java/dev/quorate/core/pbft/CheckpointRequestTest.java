@@ -8,8 +8,11 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A client asks for a checkpoint that covers all earlier operations. K = 4, so a primary rests for one status interval. */
 class CheckpointRequestTest extends FourReplicas {
@@ -90,6 +93,32 @@ class CheckpointRequestTest extends FourReplicas {
         idle.tick(10);
         assertThat(idle.status(1).view()).isEqualTo(View.ZERO);
         assertThat(idle.status(1).ordered().value()).isEqualTo(128);
+    }
+
+    /** More requests that each wait longer are a sign of load, whatever their kind. */
+    @ParameterizedTest
+    @EnumSource(names = {"OPERATION", "CHECKPOINT"})
+    void aPrimaryThatOrdersMoreRequestsThanBeforeIsNotSlow(Request.Kind kind) {
+        for (int tick = 0; tick < 10; tick++) {
+            execute(1);
+            cluster.tick(1);
+        }
+        for (int tick = 1; tick <= 30; tick++) {
+            for (int client = 0; client < 2; client++) {
+                if (kind == Request.Kind.CHECKPOINT) {
+                    cluster.requestCheckpoint(client, 0, 1, 2, 3);
+                } else {
+                    cluster.request(client, "write", 0, 1, 2, 3);
+                }
+            }
+            for (int replica = 0; replica < 4; replica++) {
+                cluster.clock(replica, 100L * tick);
+            }
+            cluster.run();
+            cluster.tick(1);
+        }
+
+        assertThat(cluster.status(1).view()).isEqualTo(View.ZERO);
     }
 
     @Test

@@ -135,7 +135,7 @@ public final class Execution {
         return executed;
     }
 
-    /** How many requests were given to the service so far. */
+    /** How many requests were scheduled so far, including those that the replica executes itself. */
     public long requestsScheduled() {
         return requestsScheduled;
     }
@@ -207,7 +207,7 @@ public final class Execution {
         }
         scheduled = at;
         history.add(at, batch);
-        requestsScheduled += operations.size();
+        requestsScheduled += requests.size();
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
         effects.add(new Effect.Execute(at, operations));
