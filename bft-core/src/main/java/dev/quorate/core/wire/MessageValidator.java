@@ -192,8 +192,7 @@ public final class MessageValidator {
         if (message instanceof Handover handover) {
             requireSignatures(handover.certificate(), envelope.membershipEpoch());
             // Checked after the signatures: a quorum never vouches for an unreadable configuration.
-            if (envelope.membershipEpoch() != epoch
-                    && Renewal.decode(handover.configuration()).isEmpty()) {
+            if (envelope.membershipEpoch() != epoch && !isRenewal(handover)) {
                 throw new RejectedException(RejectionReason.WRONG_EPOCH, "a change of a configuration that is unknown");
             }
         }
@@ -209,6 +208,14 @@ public final class MessageValidator {
             return new Verified<>(new BatchBody(body.replica(), body.sequenceNumber(), batch), envelope, frame);
         }
         return new Verified<>(message, envelope, frame);
+    }
+
+    private static boolean isRenewal(Handover handover) throws RejectedException {
+        try {
+            return Renewal.decode(handover.configuration()).isPresent();
+        } catch (IllegalArgumentException e) {
+            throw new RejectedException(RejectionReason.MALFORMED, e.getMessage());
+        }
     }
 
     private void requireSameEpoch(Envelope envelope) throws RejectedException {

@@ -225,6 +225,16 @@ class ForgedProofTest {
                 .isEqualTo(MALFORMED);
     }
 
+    /** Whoever has the keys of an old epoch can sign anything. */
+    @Test
+    void aMalformedRenewalIsRefusedEvenIfAQuorumHasSignedIt() throws Exception {
+        Bytes cutOff = prover.renew().handover(Bytes.fromHex("00"), prover.quorum());
+        ProofContent proof = ProofContent.decode(prover.renew().prove(KEY));
+
+        assertThat(refusal(with(proof, List.of(cutOff), proof.stable())).reason())
+                .isEqualTo(MALFORMED);
+    }
+
     // --- fuzzing
 
     /** A forger may change the question, but never the answer. */
