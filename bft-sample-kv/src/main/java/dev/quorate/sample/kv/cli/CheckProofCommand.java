@@ -43,7 +43,7 @@ final class CheckProofCommand implements Callable<Integer> {
         ProvenRange proven = check();
         PrintWriter out = spec.commandLine().getOut();
         out.println("valid at position " + proven.position().value() + " in " + proven.epoch());
-        if (!proven.isSingleKey()) {
+        if (!proven.isSingleKey() || proven.more()) {
             printRange(proven, out);
         } else if (proven.entries().isEmpty()) {
             out.println("absent: " + show(proven.from()));

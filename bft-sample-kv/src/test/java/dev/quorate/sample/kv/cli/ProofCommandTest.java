@@ -156,6 +156,8 @@ class ProofCommandTest {
                 .contains("there is more");
         assertThat(shown(0, dir))
                 .startsWith("from: 0", "before: a\\x00", "entries: 1 (a limit has cut the scan short)");
+        ends(0, "scan", dir, "a", "z", "--limit", "1", "--proof", proof);
+        assertThat(shown(0, dir)).as("cut after its first key").contains("entries: 1 (a limit has cut the scan short)");
 
         assertThat(ends(2, "scan", dir, "z", "a", "--proof", proof).err()).contains("the range is empty");
         assertThat(ends(2, "get", dir, "a", "--proof", founding).err()).contains("exists and is not a proof");
