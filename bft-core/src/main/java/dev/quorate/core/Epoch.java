@@ -71,9 +71,14 @@ public record Epoch(long number, long renewals, SequenceNumber begin, Digest sta
         return Integer.toUnsignedLong((int) code);
     }
 
+    /** The {@link #renewals} in a {@link #code}. */
+    public static long renewalsOf(long code) {
+        return code >>> HALF;
+    }
+
     /** What {@link #toString} returns for the epoch with this {@link #code}. */
     public static String nameOf(long code) {
-        long renewals = code >>> HALF;
+        long renewals = renewalsOf(code);
         return "epoch " + numberOf(code) + (renewals == 0 ? "" : "." + renewals);
     }
 

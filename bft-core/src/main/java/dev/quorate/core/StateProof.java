@@ -59,7 +59,7 @@ public final class StateProof {
         return ProofChecker.check(content, cluster);
     }
 
-    /** The {@linkplain Epoch#number number} of the oldest configuration from which it claims to lead to its own epoch. Not verified. */
+    /** The {@linkplain Epoch#code code} of the oldest epoch from which it claims to lead to its own. Not verified. */
     public long oldestEpoch() {
         return content.oldestEpoch();
     }

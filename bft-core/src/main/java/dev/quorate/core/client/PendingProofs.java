@@ -1,6 +1,7 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
@@ -209,7 +210,7 @@ final class PendingProofs {
             if (fetch.wish.checker().isPresent()) {
                 proof.check(fetch.wish.checker().get());
             }
-            if (fetch.best == null || proof.oldestEpoch() < fetch.best.oldestEpoch()) {
+            if (fetch.best == null || Epoch.isBefore(proof.oldestEpoch(), fetch.best.oldestEpoch())) {
                 fetch.best = proof;
             }
         } catch (InvalidProofException e) {

@@ -47,19 +47,19 @@ public record ProofContent(
         nodes = List.copyOf(nodes);
     }
 
-    /** The number of the first configuration in the unbroken run that ends with the proof's own. */
+    /** The code of the oldest epoch from which the handovers lead on. A correct replica leaves no gap between them. */
     public long oldestEpoch() {
-        long oldest = epochNumberOf(stable);
+        long oldest = epochOf(stable);
         for (int i = handovers.size() - 1; i >= 0; i--) {
-            oldest -= epochNumberOf(handovers.get(i)) == oldest - 1 ? 1 : 0;
+            long ended = epochOf(handovers.get(i));
+            // A renewal stands for all earlier ones of its configuration.
+            oldest = Epoch.haveSameNumber(ended, oldest) ? Epoch.numberOf(ended) : ended;
         }
         return oldest;
     }
 
-    private static long epochNumberOf(Bytes frame) {
-        return Envelope.unverified(frame)
-                .map(envelope -> Epoch.numberOf(envelope.membershipEpoch()))
-                .orElse((long) Integer.MAX_VALUE);
+    private static long epochOf(Bytes frame) {
+        return Envelope.unverified(frame).map(Envelope::membershipEpoch).orElse((long) Integer.MAX_VALUE);
     }
 
     /** The same proof without its oldest handover. */

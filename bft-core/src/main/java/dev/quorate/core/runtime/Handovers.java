@@ -10,7 +10,6 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -101,14 +100,30 @@ public final class Handovers {
                 : Optional.ofNullable(changes.get((int) epoch));
     }
 
-    /** All frames by the number of their configuration. A renewal precedes the change that follows it. */
-    NavigableMap<Long, List<Bytes>> frames() {
+    /**
+     * The frames that lead to {@code current} without a gap, by the number of their configuration. A renewal precedes the change that
+     * follows it. A replica that has started with a newer file lacks some, and those before them lead nowhere.
+     */
+    NavigableMap<Long, List<Bytes>> leadingTo(Epoch current) {
         NavigableMap<Long, List<Bytes>> frames = new TreeMap<>();
-        for (Map<Integer, Ended> kind : List.of(renewals, changes)) {
-            kind.forEach((number, ended) -> frames.computeIfAbsent(number.longValue(), unknown -> new ArrayList<>())
-                    .add(ended.frame()));
+        Optional<Ended> step = before(current.code());
+        while (step.isPresent()) {
+            long ended = step.get().epoch();
+            frames.computeIfAbsent(Epoch.numberOf(ended), number -> new ArrayList<>())
+                    .add(0, step.get().frame());
+            // A renewal stands for all earlier ones of its configuration.
+            step = before(step.get().equals(renewals.get((int) ended)) ? Epoch.numberOf(ended) : ended);
         }
         return frames;
+    }
+
+    /** The handover with which the epoch of this code began. */
+    private Optional<Ended> before(long epoch) {
+        int number = (int) epoch;
+        return epoch == number
+                ? Optional.ofNullable(changes.get(number - 1))
+                : Optional.ofNullable(renewals.get(number))
+                        .filter(renewal -> Epoch.renewalsOf(renewal.epoch()) + 1 == Epoch.renewalsOf(epoch));
     }
 
     /** The configuration in force after an epoch that ended with {@code handover}. */

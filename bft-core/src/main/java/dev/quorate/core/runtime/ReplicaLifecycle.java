@@ -298,7 +298,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     public Event.Recovered takeFirstEvent() {
         Event.Recovered first = Objects.requireNonNull(firstEvent, "taken already");
         firstEvent = null;
-        return first.with(membership.handovers().frames());
+        return first.with(membership.handovers().leadingTo(config().epoch()));
     }
 
     /** What the store promises; empty if the replica was given none. */

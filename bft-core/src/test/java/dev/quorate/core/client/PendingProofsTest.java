@@ -209,6 +209,26 @@ class PendingProofsTest {
         assertThat(client.liars()).isEmpty();
     }
 
+    /** A replica that was down during a rejoin starts with the rewritten file, and never gets that handover. */
+    @Test
+    void prefersAProofThatHasTheHandoverOfARenewal() {
+        prover.renew();
+        epochBegins();
+        begin();
+
+        assertThat(asked(answers(1, withoutHandovers()))).containsExactly(3);
+        assertThat(answers(3, proof())).isEqualTo(completion(proof()));
+    }
+
+    @Test
+    void aChangeDoesNotReachBackBeyondTheRenewalBeforeIt() {
+        Prover late = new Prover(client.cluster().in(prover.renew().config()), Prover.numbered(3));
+        beginAfterAChange(Optional.empty());
+
+        assertThat(asked(answers(1, Result.ok(late.retune().prove(QUERY))))).containsExactly(3);
+        assertThat(answers(3, proof())).isEqualTo(completion(proof()));
+    }
+
     @Test
     void doesWithoutHandoversThatNobodyHas() {
         beginAfterAChange(Optional.empty());

@@ -71,6 +71,27 @@ class HandoversTest {
                 .allSatisfy(word -> assertThat(handovers.answerTo(word)).isPresent());
     }
 
+    private List<Bytes> forProofs() {
+        return handovers.leadingTo(epochs.now().config().epoch()).values().stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    @Test
+    void proofsBringTheHandoversSinceTheLastOneThatWasMissed() {
+        end(epochs.renew());
+        List<Bytes> all = List.of(end(epochs.renew()), end(epochs.change(3)), end(epochs.renew()));
+        assertThat(forProofs()).isEqualTo(all);
+
+        epochs.renew();
+        assertThat(forProofs()).as("missed the newest renewal").isEmpty();
+        List<Bytes> later = List.of(end(epochs.change(4)), end(epochs.renew()));
+        assertThat(forProofs()).isEqualTo(later);
+
+        epochs.change(5);
+        assertThat(forProofs()).as("missed the change after a renewal").isEmpty();
+    }
+
     /** Else two replicas that are both behind would tell each other the same for ever. */
     @Test
     void aHandoverIsNotAnswered() {
