@@ -22,6 +22,7 @@ import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.check.Words;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,7 +30,9 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Checks the engine of one correct replica: {@code whole-maps}, and the part of {@code durable-first} that concerns maps. It reads
@@ -50,6 +53,9 @@ final class MapAudit implements Checker {
 
     /** For each state that a peer has leased, the bound of the last release that spared it. */
     private final Map<SequenceNumber, SequenceNumber> spared = new TreeMap<>();
+
+    /** The maps that a repair has replaced. A lease spares every tree of its position. */
+    private final Map<MapRoot, SequenceNumber> replaced = new LinkedHashMap<>();
 
     /** The last state that it has fetched. It releases nothing while it fetches. */
     private SequenceNumber fetched = SequenceNumber.ZERO;
@@ -114,6 +120,8 @@ final class MapAudit implements Checker {
             fetched = done.stable();
         } else if (effect instanceof Effect.InstallState install) {
             // After a repair, the replica no longer holds its later states.
+            states.tailMap(install.sequenceNumber(), true)
+                    .forEach((at, map) -> map.ifPresent(root -> replaced.put(root, at)));
             states.tailMap(install.sequenceNumber(), true).clear();
             judgedAt = -1;
         } else if (mayBeDamaged) {
@@ -168,21 +176,24 @@ final class MapAudit implements Checker {
                 .filter(key -> key.length() == 1 + NodeId.BYTES)
                 .toList();
         Set<Bytes> needed = new HashSet<>();
-        states.forEach((at, map) -> {
-            if (!oldest.isAfter(at) || !oldest.isAfter(spared.getOrDefault(at, at))) {
-                map.ifPresent(root -> walk(root.node(), needed::add));
+        Predicate<SequenceNumber> mayStay = at -> !oldest.isAfter(at) || !oldest.isAfter(spared.getOrDefault(at, at));
+        BiConsumer<MapRoot, SequenceNumber> visit = (root, at) -> {
+            if (mayStay.test(at)) {
+                walk(root.node(), needed::add);
             }
-        });
+        };
+        states.forEach((at, map) -> map.ifPresent(root -> visit.accept(root, at)));
+        replaced.forEach(visit);
         for (Bytes key : nodes) {
             // These include the roots of trees that were written between checkpoints.
-            if (positionOf(key) >= oldest.value() && hasChildren(key) && !needed.contains(key)) {
+            if (mayStay.test(new SequenceNumber(positionOf(key))) && hasChildren(key) && !needed.contains(key)) {
                 walk(NodeId.split(key.last(NodeId.BYTES)).get(0), needed::add);
             }
         }
         List<Long> garbage = nodes.stream()
                 .filter(key -> !needed.contains(key))
                 .map(MapAudit::positionOf)
-                .filter(position -> position < oldest.value())
+                .filter(position -> !mayStay.test(new SequenceNumber(position)))
                 .toList();
         return garbage.isEmpty()
                 ? Optional.empty()

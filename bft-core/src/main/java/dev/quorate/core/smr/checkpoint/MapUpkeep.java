@@ -13,6 +13,9 @@ public final class MapUpkeep {
     private final StateTransfer transfer;
     private final Effects effects;
 
+    /** The store has discarded what lies below this. */
+    private SequenceNumber discarded = SequenceNumber.ZERO;
+
     private int ticks;
     private boolean isScrubbing;
 
@@ -27,10 +30,18 @@ public final class MapUpkeep {
      * transfer, whose state is in the store only at its end.
      */
     public void onDiscarded(SequenceNumber stable) {
+        discarded = stable;
         HeldStates states = checkpoints.states();
         if (states.hasHeldMap() && !transfer.isRunning()) {
             SequenceNumber from = stable.isAfter(states.stored()) ? states.stored() : stable;
             effects.add(new Effect.ReleaseMaps(from, states.leased()));
+        }
+    }
+
+    /** A state is stored. If it came too late for the last release, no further checkpoint may follow on an idle cluster. */
+    public void onStored(SequenceNumber at) {
+        if (!at.isAfter(discarded)) {
+            onDiscarded(discarded);
         }
     }
 

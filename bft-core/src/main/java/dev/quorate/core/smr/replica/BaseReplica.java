@@ -174,6 +174,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.onExecuted(executed);
         } else if (event instanceof Event.SnapshotTaken snapshot) {
             parts.checkpoints.complete(snapshot);
+            parts.mapUpkeep.onStored(snapshot.sequenceNumber());
             parts.proofSource.serve();
         } else if (event instanceof Event.StateInstalled) {
             boolean mended = parts.stateTransfer.onInstalled();

@@ -247,6 +247,19 @@ class MapStepsTest extends TestParts {
     }
 
     @Test
+    void aStateThatIsStoredAfterItBecameStableReleasesTheOlderOnes() {
+        parts.checkpoints.states().add(seq(4), state);
+        discards(8);
+
+        parts.checkpoints.states().add(seq(8), state);
+        assertThat(step(() -> upkeep.onStored(seq(8))).effects())
+                .containsExactly(new Effect.ReleaseMaps(seq(8), Optional.empty()));
+
+        parts.checkpoints.states().add(seq(12), state);
+        assertThat(step(() -> upkeep.onStored(seq(12))).effects()).isEmpty();
+    }
+
+    @Test
     void withoutAMapThereIsNoUpkeep() {
         parts.checkpoints.states().add(seq(4), state());
 
