@@ -39,7 +39,7 @@ class ProofsGuideTest {
 
         @Override
         protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
-            return client.value() == 0 || query.isSingleKey();
+            return client.value() == 0; // The auditor.
         }
     }
 
@@ -50,14 +50,15 @@ class ProofsGuideTest {
         Path file = temp.resolve("a.proof");
         Bytes key = Bytes.wrap("example.org".getBytes(UTF_8));
         try (Replica replica = folder.start(0, new Registry());
-                BftClient client = folder.connect(1)) {
-            client.invoke(key.toArray()).get();
+                BftClient client = folder.connect(0);
+                BftClient other = folder.connect(1)) {
+            other.invoke(key.toArray()).get();
 
             StateProof proof = client.prove(ProofQuery.key(key)).get();
             Files.write(file, proof.encode().toArray());
 
             assertThat(replica.status().stable().value()).isPositive();
-            assertThatThrownBy(client.prove(ProofQuery.range(key, Optional.empty()))::get)
+            assertThatThrownBy(other.prove(ProofQuery.range(key, Optional.empty()))::get)
                     .hasMessageContaining("does not allow");
         }
 
