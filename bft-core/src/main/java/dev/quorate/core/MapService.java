@@ -13,7 +13,8 @@ import java.util.Optional;
  * memory: call {@link #execute(Operation)}.
  */
 public abstract class MapService implements ReplicatedService {
-    private final ServiceMap map = new ServiceMap(this::freezeFields, this::restoreFields, this::mayProve);
+    private final ServiceMap map =
+            new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayProve);
 
     protected MapService() {}
 
@@ -57,6 +58,14 @@ public abstract class MapService implements ReplicatedService {
     /** Reads exactly what {@link #freezeFields} wrote, or what the service wrote as its snapshot before it had a map. */
     protected void restoreFields(SnapshotReader in) throws IOException {}
 
+    /**
+     * Only for a service that used to write snapshots, and that others may wrap: whether it has begun to move to the map. This must
+     * follow from its fields. Until then {@link #snapshot} writes the fields alone, so that it stays compatible.
+     */
+    protected boolean isMapInUse() {
+        return true;
+    }
+
     /** Runs {@link #execute(Operation, StateMap)} as a transaction. */
     @Override
     public byte[] execute(Operation operation) throws Exception {
@@ -87,7 +96,7 @@ public abstract class MapService implements ReplicatedService {
         }
     }
 
-    /** Reads what {@link #snapshot} wrote, up to the end of {@code in}. A replica does not call it. */
+    /** Reads what {@link #snapshot} wrote. A replica does not call it. */
     @Override
     public final void restore(SnapshotReader in) throws IOException {
         map.restoreWhole(in);

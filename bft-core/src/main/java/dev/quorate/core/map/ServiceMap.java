@@ -13,11 +13,12 @@ import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The present state of a {@link dev.quorate.core.MapService}: its tree, and its fields if it has any. For the service's thread. */
 public final class ServiceMap {
-    /** Precedes each entry in a whole snapshot. */
-    private static final int ENTRY = 0xe7;
+    /** Precedes the entries in a whole snapshot. */
+    private static final int ENTRIES = 0x4d415031;
 
     /** What an operation does. */
     @FunctionalInterface
@@ -46,13 +47,15 @@ public final class ServiceMap {
     private final ProofPolicy proofPolicy;
     private final FieldFreezer freezer;
     private final FieldRestorer restorer;
+    private final BooleanSupplier isInUse;
     private volatile MapStore store = MapStore.inMemory();
     private Tree tree = Tree.empty(store::load);
 
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
     private long handedOverBytes;
 
-    public ServiceMap(FieldFreezer freezer, FieldRestorer restorer, ProofPolicy proofPolicy) {
+    public ServiceMap(FieldFreezer freezer, FieldRestorer restorer, BooleanSupplier isInUse, ProofPolicy proofPolicy) {
+        this.isInUse = isInUse;
         this.proofPolicy = proofPolicy;
         this.freezer = freezer;
         this.restorer = restorer;
@@ -139,12 +142,16 @@ public final class ServiceMap {
     public StateView freezeWhole() throws IOException {
         StateView fields = freezeFields();
         StateMap entries = view();
+        if (!isInUse.getAsBoolean()) {
+            return fields;
+        }
         return new StateView() {
             @Override
             public void write(SnapshotWriter out) throws IOException {
                 fields.write(out);
+                out.writeInt(ENTRIES);
+                out.writeLong(entries.size());
                 for (StateMap.Entry entry : entries.range(Bytes.EMPTY, Optional.empty())) {
-                    out.write(ENTRY);
                     out.writeByteArray(entry.key().unsafeArray());
                     out.writeByteArray(entry.value().unsafeArray());
                 }
@@ -162,10 +169,12 @@ public final class ServiceMap {
         restorer.restore(in);
         tree = Tree.empty(store::load);
         handedOverBytes = 0;
-        for (int next = in.read(); next >= 0; next = in.read()) {
-            if (next != ENTRY) {
-                throw unreadFields();
-            }
+        if (!isInUse.getAsBoolean()) {
+            return;
+        } else if (in.readInt() != ENTRIES) {
+            throw unreadFields();
+        }
+        for (long left = in.readLong(); left > 0; left--) {
             tree = tree.put(Bytes.wrap(in.readByteArray()), Bytes.wrap(in.readByteArray()), SequenceNumber.ZERO);
         }
     }

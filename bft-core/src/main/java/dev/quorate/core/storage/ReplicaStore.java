@@ -59,11 +59,11 @@ public interface ReplicaStore extends Closeable {
     /**
      * Opens the engine for the map of a {@link dev.quorate.core.MapService}. Called at most once, and only for such a service. The
      * caller closes the engine before the store. {@link #startOver} leaves the engine as it is.
+     *
+     * <p>By default the engine is empty, and stops the replica at the first checkpoint that has entries.
      */
     default StateEngine openEngine() throws StoreException {
-        throw new StoreException(
-                StoreException.Reason.FAILED,
-                "this store cannot keep the map of a MapService: use FileStore, or implement ReplicaStore.openEngine");
+        return new NoEngine();
     }
 
     /** Makes everything durable and gives up the right to use the store. Closing again does nothing. */

@@ -9,6 +9,7 @@ import dev.quorate.core.ReadResult;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.sample.kv.KvOperation.Fill;
 import dev.quorate.sample.kv.KvOperation.Get;
 import dev.quorate.sample.kv.KvOperation.Migrate;
 import dev.quorate.sample.kv.KvResult.Count;
@@ -26,6 +27,7 @@ import java.io.IOException;
 public final class KeyValueStore extends MapService {
     private final long maxStoreBytes;
     private final Migration migration;
+    private final boolean permitsFill;
 
     /** A store in the old form that holds at most {@link KvLimits#DEFAULT_STORE_BYTES}. */
     public KeyValueStore() {
@@ -34,10 +36,11 @@ public final class KeyValueStore extends MapService {
 
     /** A store in the old form. See {@link #onMap} for the parameter. */
     public KeyValueStore(long maxStoreBytes) {
-        this(maxStoreBytes, false);
+        this(maxStoreBytes, false, false);
     }
 
-    private KeyValueStore(long maxStoreBytes, boolean migrated) {
+    private KeyValueStore(long maxStoreBytes, boolean migrated, boolean permitsFill) {
+        this.permitsFill = permitsFill;
         this.maxStoreBytes = maxStoreBytes;
         this.migration = new Migration(maxStoreBytes, migrated);
     }
@@ -50,7 +53,15 @@ public final class KeyValueStore extends MapService {
      *     state, so replicas with different quotas notice that at the first checkpoint
      */
     public static KeyValueStore onMap(long maxStoreBytes) {
-        return new KeyValueStore(maxStoreBytes, true);
+        return new KeyValueStore(maxStoreBytes, true, false);
+    }
+
+    /**
+     * An empty store like this one that also executes {@link Fill}: for measurements only, because a small request then makes much
+     * work. Use it at all replicas or at none.
+     */
+    public KeyValueStore permittingFill() {
+        return new KeyValueStore(maxStoreBytes, isMigrated(), true);
     }
 
     /** Whether all entries are in the map. Any thread may call this. */
@@ -62,6 +73,9 @@ public final class KeyValueStore extends MapService {
     protected byte[] execute(Operation operation, StateMap state) {
         try {
             KvOperation decoded = OperationFormat.decode(operation.bytes());
+            if (decoded instanceof Fill && !permitsFill) {
+                return ResultFormat.encode(new Refused(Reason.INVALID_OPERATION));
+            }
             return ResultFormat.encode(
                     decoded instanceof Migrate
                             ? new Count(migration.step(state))
@@ -91,6 +105,11 @@ public final class KeyValueStore extends MapService {
 
     private Entries entries(StateMap state) {
         return new Entries(migration.over(state), maxStoreBytes);
+    }
+
+    @Override
+    protected boolean isMapInUse() {
+        return migration.hasBegun();
     }
 
     @Override

@@ -81,7 +81,7 @@ public sealed interface KvOperation {
 
     /**
      * Puts generated entries, to make a large store for measurements. The result is {@link KvResult.Done}, or a refusal unless the
-     * store has room for all of them as new entries.
+     * store {@linkplain KeyValueStore#permittingFill permits this}, and has room for all of them as new entries.
      *
      * @param first the number of the first entry: see {@link #key}
      * @param count from 1 to {@link #maxCount}

@@ -192,7 +192,11 @@ class KeyValueStoreTest {
 
     @Test
     void aFillPutsDistinctValuesIfThereIsRoomForAll() throws Exception {
-        KeyValueStore small = KeyValueStore.onMap(3 * (Long.BYTES + 9 + KvLimits.ENTRY_OVERHEAD_BYTES));
+        KeyValueStore small = KeyValueStore.onMap(3 * (Long.BYTES + 9 + KvLimits.ENTRY_OVERHEAD_BYTES))
+                .permittingFill();
+        assertThat(execute(store, new Fill(0, 1, 9)))
+                .as("an ordinary store")
+                .isEqualTo(new Refused(Reason.INVALID_OPERATION));
 
         assertThat(execute(small, new Fill(0, 4, 9))).isEqualTo(new Refused(Reason.STORE_FULL));
         assertThat(execute(small, new Size())).isEqualTo(new Count(0));
@@ -210,7 +214,8 @@ class KeyValueStoreTest {
     void theLargestFillsStayWithinTheLimitsOfAnOperation() throws Exception {
         for (int valueBytes : List.of(0, 256, KvLimits.MAX_VALUE_BYTES)) {
             int most = Fill.maxCount(valueBytes);
-            assertThat(execute(store, new Fill(0, most, valueBytes))).isEqualTo(new Done());
+            assertThat(execute(store.permittingFill(), new Fill(0, most, valueBytes)))
+                    .isEqualTo(new Done());
             assertThatThrownBy(() -> new Fill(0, most + 1, valueBytes)).isInstanceOf(IllegalArgumentException.class);
         }
         assertThatThrownBy(() -> new Fill(Long.MAX_VALUE, 1, 0)).isInstanceOf(IllegalArgumentException.class);

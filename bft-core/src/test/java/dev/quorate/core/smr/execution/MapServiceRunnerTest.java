@@ -22,9 +22,12 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.MemoryEngine;
+import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -125,6 +128,18 @@ class MapServiceRunnerTest {
         service.serviceMap().store().close();
 
         assertThatThrownBy(() -> execute(KEY)).isInstanceOf(StoreException.class);
+    }
+
+    @Test
+    void aStoreWithoutAnEngineServesOnlyWhileTheMapIsEmpty() throws IOException {
+        ReplicaStore earlier = (ReplicaStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ReplicaStore.class}, InvocationHandler::invokeDefault);
+        service.serviceMap().attach(MapStore.open(earlier.openEngine(), new MapStore.Memory(0, 1000)));
+        execute(Bytes.EMPTY);
+        assertThat(write(freeze()).map()).isEmpty();
+
+        execute(KEY);
+        assertThatThrownBy(() -> write(freeze())).hasMessageContaining("implement ReplicaStore.openEngine");
     }
 
     @Test

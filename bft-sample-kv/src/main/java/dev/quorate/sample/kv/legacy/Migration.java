@@ -43,6 +43,11 @@ public final class Migration {
         return old == null;
     }
 
+    /** Whether the first step was made. */
+    public boolean hasBegun() {
+        return isDone() || !old.start().isEmpty();
+    }
+
     /** All entries, wherever they are, as one map. It is valid until the next step. */
     public StateMap over(StateMap map) {
         return isDone() ? map : new SplitMap(map, old);
@@ -73,7 +78,7 @@ public final class Migration {
     }
 
     public StateView freeze() {
-        int format = isDone() ? FORMAT_DONE : old.start().isEmpty() ? FORMAT_OLD : FORMAT_MOVING;
+        int format = isDone() ? FORMAT_DONE : hasBegun() ? FORMAT_MOVING : FORMAT_OLD;
         Bytes start = isDone() ? Bytes.EMPTY : old.start();
         StateView entries = isDone() ? out -> {} : old.freeze();
         return out -> {

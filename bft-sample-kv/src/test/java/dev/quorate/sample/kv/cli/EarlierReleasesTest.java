@@ -134,6 +134,7 @@ class EarlierReleasesTest {
     @ValueSource(strings = "58424897-minbft")
     void theStoreMigratesAcrossRestarts(String release) throws Exception {
         KvFolder folder = unpack(release);
+        folder.permitFill();
         start(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);

@@ -111,6 +111,7 @@ final class Experiment {
         LocalCluster cluster = create(plan);
         if (storeMib.isPresent()) {
             cluster.folder().describeNewStore(storeMib.getAsInt());
+            cluster.folder().permitFill();
         }
         keepIfAsked(cluster);
         cluster.start();

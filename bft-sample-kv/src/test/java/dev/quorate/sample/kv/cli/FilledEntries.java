@@ -39,7 +39,8 @@ record FilledEntries(int mib) {
     /** Has the replicas read all entries, and compares them with those of a local store. */
     void check(KvClient client) throws InterruptedException, FormatException {
         for (long first = 0; first < bytes() / VALUE_BYTES; first += RUN) {
-            KeyValueStore local = KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES);
+            KeyValueStore local =
+                    KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES).permittingFill();
             execute(local, new Fill(first, RUN, VALUE_BYTES));
             Scan scan = new Scan(Fill.key(first), Optional.of(Fill.key(first + RUN)), RUN);
             assertThat(KvClient.await(client.scan(scan.from(), scan.to(), RUN), Patience.LIMIT))

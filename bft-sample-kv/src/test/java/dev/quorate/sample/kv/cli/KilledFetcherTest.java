@@ -61,6 +61,7 @@ class KilledFetcherTest {
 
     private void run(LocalCluster cluster) throws Exception {
         cluster.folder().describeNewStore(KvFolder.MAX_STORE_MIB);
+        cluster.folder().permitFill();
         for (int id = 0; id < FETCHER.value(); id++) {
             running.add(startSource(cluster, id));
         }

@@ -185,6 +185,7 @@ class ProofCommandTest {
     void aStoreThatHasNotFinishedMigratingProvesNothing() throws Exception {
         create(Protocol.PBFT, 1);
         Files.delete(folder.storeFile());
+        folder.permitFill();
         start(0);
         try (KvClient kv = folder.connect(folder.config(), 0)) {
             kv.fill(0, 4096, 1).get();

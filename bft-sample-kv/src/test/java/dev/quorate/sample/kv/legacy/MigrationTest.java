@@ -106,9 +106,32 @@ class MigrationTest {
         assertThat(Bytes.wrap(snapshot(moving))).isEqualTo(Bytes.wrap(snapshot(onMap)));
     }
 
+    /** A service that wraps the store may write its own state after the store's. Any client can begin the migration. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aRestoreReadsOnlyWhatTheStoreWrote(int steps) throws Exception {
+        KeyValueStore store = new KeyValueStore().permittingFill();
+        execute(store, new Fill(0, 3, KvLimits.MAX_VALUE_BYTES));
+        for (int step = 0; step < steps; step++) {
+            execute(store, new Migrate());
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        SnapshotWriter out = new SnapshotWriter(bytes);
+        store.snapshot(out);
+        out.writeString("the wrapper's own state");
+
+        KeyValueStore restored = new KeyValueStore();
+        SnapshotReader in = new SnapshotReader(new ByteArrayInputStream(bytes.toByteArray()));
+        restored.restore(in);
+
+        assertThat(in.readString()).isEqualTo("the wrapper's own state");
+        assertThat(restored.isMigrated()).isEqualTo(steps == 2);
+        assertThat(execute(restored, new KvOperation.Size())).isEqualTo(new Count(3));
+    }
+
     @Test
     void aStepMovesABoundedNumberOfSmallEntries() throws Exception {
-        KeyValueStore store = new KeyValueStore();
+        KeyValueStore store = new KeyValueStore().permittingFill();
         execute(store, new Fill(0, Migration.STEP_ENTRIES, 0));
         execute(store, new Fill(Migration.STEP_ENTRIES, 7, 0));
 

@@ -237,6 +237,7 @@ public final class BenchCommand implements Callable<Integer> {
         try {
             KvFolder folder = cluster.folder();
             folder.describeNewStore(KvFolder.MAX_STORE_MIB);
+            folder.permitFill();
             cluster.start();
             try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
                 cluster.awaitReady(kv.bft());

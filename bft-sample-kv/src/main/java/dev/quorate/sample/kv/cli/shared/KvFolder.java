@@ -15,6 +15,7 @@ import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
 import java.io.IOException;
 import java.io.StringReader;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,6 +40,7 @@ public record KvFolder(Path path) {
     private static final String STORE_KEY = "maxStoreMib";
     private static final String FORM_KEY = "initialForm";
     private static final String MAP = "map";
+    private static final String FILL_KEY = "permitFill";
 
     /** Makes keys and a configuration; {@code ports} are those of the replicas, in the order of their ids. */
     public static KvFolder create(Path path, Protocol protocol, List<Integer> ports, int clients) throws IOException {
@@ -82,8 +84,23 @@ public record KvFolder(Path path) {
                         FORM_KEY + "=" + MAP));
     }
 
-    /** The store in its initial state. It begins in the old form unless the cluster was made on the map. */
+    /** Lets the clients of a cluster that is made for measurements generate entries. */
+    public void permitFill() throws IOException {
+        Properties properties = storeProperties();
+        properties.setProperty(FILL_KEY, "true");
+        try (Writer out = Files.newBufferedWriter(storeFile())) {
+            properties.store(out, null);
+        }
+    }
+
+    /** The store in its initial state. */
     public KeyValueStore store() throws IOException {
+        KeyValueStore store = storeInInitialForm();
+        return Boolean.parseBoolean(storeProperties().getProperty(FILL_KEY)) ? store.permittingFill() : store;
+    }
+
+    /** That is the old form, unless the cluster was made on the map. */
+    private KeyValueStore storeInInitialForm() throws IOException {
         String form = storeProperties().getProperty(FORM_KEY);
         if (form == null) {
             return new KeyValueStore(storeBytes());
