@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv;
 
-import static dev.quorate.sample.kv.KvLayout.LAST_REMOVAL;
+import static dev.quorate.sample.kv.layout.KvLayout.LAST_REMOVAL;
 
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.SequenceNumber;
@@ -22,6 +22,7 @@ import dev.quorate.sample.kv.KvResult.Page;
 import dev.quorate.sample.kv.KvResult.Reason;
 import dev.quorate.sample.kv.KvResult.Refused;
 import dev.quorate.sample.kv.KvResult.Value;
+import dev.quorate.sample.kv.layout.KvLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

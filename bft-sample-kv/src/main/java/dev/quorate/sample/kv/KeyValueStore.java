@@ -15,6 +15,7 @@ import dev.quorate.sample.kv.KvOperation.Migrate;
 import dev.quorate.sample.kv.KvResult.Count;
 import dev.quorate.sample.kv.KvResult.Reason;
 import dev.quorate.sample.kv.KvResult.Refused;
+import dev.quorate.sample.kv.layout.KvLayout;
 import dev.quorate.sample.kv.legacy.Migration;
 import java.io.IOException;
 

@@ -14,6 +14,7 @@ import dev.quorate.sample.kv.KvResult.Padding;
 import dev.quorate.sample.kv.KvResult.Page;
 import dev.quorate.sample.kv.KvResult.Refused;
 import dev.quorate.sample.kv.KvResult.Value;
+import dev.quorate.sample.kv.layout.KvLayout;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -76,12 +77,12 @@ public final class KvClient implements AutoCloseable {
      * ProvenRange#check}.
      */
     public CompletableFuture<StateProof> proveGet(Bytes key) {
-        return prove(KvLayout.queryOfKey(key), Optional.empty());
+        return prove(ProvenRange.queryOfKey(key), Optional.empty());
     }
 
     /** The same for the entries of a {@link #scan}. The proof may end before {@code limit}. */
     public CompletableFuture<StateProof> proveScan(Bytes from, Optional<Bytes> to, int limit) {
-        return prove(KvLayout.queryOfRange(from, to, limit), Optional.empty());
+        return prove(ProvenRange.queryOfRange(from, to, limit), Optional.empty());
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Entry;
+import dev.quorate.sample.kv.layout.KvLayout;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +28,17 @@ public record ProvenRange(
 
     public ProvenRange {
         entries = List.copyOf(entries);
+    }
+
+    /** Asks for a proof of a user's key. Throws {@link IllegalArgumentException} where a get would. */
+    public static ProofQuery queryOfKey(Bytes userKey) {
+        return ProofQuery.key(KvLayout.key(new KvOperation.Get(userKey).key()));
+    }
+
+    /** Asks for a proof of a range of users' keys. Throws {@link IllegalArgumentException} where a scan would, or if it is empty. */
+    public static ProofQuery queryOfRange(Bytes from, Optional<Bytes> to, int limit) {
+        KvOperation.Scan scan = new KvOperation.Scan(from, to, limit);
+        return new ProofQuery(KvLayout.key(scan.from()), scan.to().map(KvLayout::key), scan.limit());
     }
 
     /**

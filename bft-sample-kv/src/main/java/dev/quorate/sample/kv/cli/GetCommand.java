@@ -2,8 +2,8 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
-import dev.quorate.sample.kv.KvLayout;
 import dev.quorate.sample.kv.KvResult;
+import dev.quorate.sample.kv.ProvenRange;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,7 +35,7 @@ final class GetCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Bytes keyBytes = client.parse(key);
         Optional<Bytes> value = proof.isWanted()
-                ? proof.fetch(client, () -> KvLayout.queryOfKey(keyBytes)).entries().stream()
+                ? proof.fetch(client, () -> ProvenRange.queryOfKey(keyBytes)).entries().stream()
                         .map(KvResult.Entry::value)
                         .findFirst()
                 : client.call(kv -> kv.get(keyBytes));

@@ -1,7 +1,6 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.KvLayout;
 import dev.quorate.sample.kv.KvResult.Page;
 import dev.quorate.sample.kv.ProvenRange;
 import java.io.IOException;
@@ -61,7 +60,7 @@ final class ScanCommand implements Callable<Integer> {
     }
 
     private Page proven(Bytes first, Optional<Bytes> end) throws IOException, InterruptedException {
-        ProvenRange range = proof.fetch(client, () -> KvLayout.queryOfRange(first, end, limit));
+        ProvenRange range = proof.fetch(client, () -> ProvenRange.queryOfRange(first, end, limit));
         return new Page(range.entries(), range.more());
     }
 }

@@ -5,7 +5,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.KvLayout;
+import dev.quorate.sample.kv.layout.KvLayout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,13 +1,13 @@
 package dev.quorate.sample.kv.legacy;
 
-import static dev.quorate.sample.kv.KvLayout.LAST_REMOVAL;
+import static dev.quorate.sample.kv.layout.KvLayout.LAST_REMOVAL;
 import static java.util.Spliterator.ORDERED;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.KvLayout;
+import dev.quorate.sample.kv.layout.KvLayout;
 import dev.quorate.sample.kv.legacy.Leaf.Stored;
 import java.util.Iterator;
 import java.util.List;

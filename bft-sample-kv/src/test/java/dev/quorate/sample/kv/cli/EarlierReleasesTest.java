@@ -45,7 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The clusters of {@code 58424897} were not restarted. Instead, an administrator changed a limit, and replica 1 lost its store
  * and rejoined. All replicas were killed in epoch 1.1, with the last four writes in the log only. In {@code synced} the trusted
  * counters have files of their own. The clusters of {@code f9dd009b} were killed in the first epoch, with the last six writes and
- * their RESULTS in the log only.
+ * their RESULTS in the log only. The cluster of {@code c7b98b14} was restarted, and killed at the end. Its entries are in the map:
+ * in RocksDB at replicas 0 and 1, and in journals at the others.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -80,7 +81,8 @@ class EarlierReleasesTest {
                 "58424897-minbft",
                 "58424897-minbft-synced",
                 "f9dd009b-pbft",
-                "f9dd009b-minbft-synced"
+                "f9dd009b-minbft-synced",
+                "c7b98b14-pbft-map"
             })
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
         KvFolder folder = unpack(release);
@@ -92,6 +94,9 @@ class EarlierReleasesTest {
                 await(kv.put(bytes("new-" + i), bytes("new value " + i)));
             }
         }
+        // A replica that had not understood its engine's files would repair itself from the others.
+        assertThat(stores)
+                .allMatch(store -> store.serviceMap().store().statistics().damages() == 0);
         stop();
 
         start(folder);

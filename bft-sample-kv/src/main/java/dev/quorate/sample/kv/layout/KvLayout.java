@@ -1,6 +1,5 @@
-package dev.quorate.sample.kv;
+package dev.quorate.sample.kv.layout;
 
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
@@ -16,7 +15,7 @@ import java.util.Optional;
 public final class KvLayout {
     /**
      * The key whose value has the position of the last removal, and no user's value. The map has this key only once it holds all
-     * entries: in a store that has not {@linkplain KvOperation.Migrate migrated}, a key may exist although the map lacks it.
+     * entries: in a store that has not migrated, a key may exist although the map lacks it.
      */
     public static final Bytes LAST_REMOVAL = Bytes.fromHex("00");
 
@@ -33,17 +32,6 @@ public final class KvLayout {
                 .put(ENTRY)
                 .put(userKey.unsafeBuffer())
                 .array());
-    }
-
-    /** Asks for a proof of a user's key. Throws {@link IllegalArgumentException} where a get would. */
-    public static ProofQuery queryOfKey(Bytes userKey) {
-        return ProofQuery.key(key(new KvOperation.Get(userKey).key()));
-    }
-
-    /** Asks for a proof of a range of users' keys. Throws {@link IllegalArgumentException} where a scan would, or if it is empty. */
-    public static ProofQuery queryOfRange(Bytes from, Optional<Bytes> to, int limit) {
-        KvOperation.Scan scan = new KvOperation.Scan(from, to, limit);
-        return new ProofQuery(key(scan.from()), scan.to().map(KvLayout::key), scan.limit());
     }
 
     /** The map's value for a user's value. */
