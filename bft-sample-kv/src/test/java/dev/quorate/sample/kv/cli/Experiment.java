@@ -111,8 +111,8 @@ final class Experiment {
         LocalCluster cluster = create(plan);
         if (storeMib.isPresent()) {
             cluster.folder().describeNewStore(storeMib.getAsInt());
-            cluster.folder().permitFill();
         }
+        cluster.folder().permitFill();
         keepIfAsked(cluster);
         cluster.start();
         try (BftClient client =

@@ -44,6 +44,7 @@ class ProtocolCommandTest {
             assertThat(refused.exitCode()).isEqualTo(2);
             assertThat(done("members", "add", Ports.address())).contains("replica 5 at");
             made.start(new ReplicaId(5));
+            made.replica(new ReplicaId(5)).awaitListening(); // Its store exists from then on.
             done("protocol", "pbft");
             done("protocol", "minbft"); // With other counters than the first time.
             writers.awaitMore(5);
