@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.runtime.RuntimeProvider;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,37 @@ public interface BftClient extends AutoCloseable {
      */
     default CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
         throw new UnsupportedOperationException("this runtime cannot get proofs");
+    }
+
+    /**
+     * Gets a position from which to {@linkplain #watch(KeyRange, SequenceNumber, Duration) watch} a range. The result has no
+     * changes. Every operation that is invoked after the future completes comes after its position. So call this, then read the
+     * range, then watch: no change is missed, though the first changes may be ones that the read has already seen.
+     *
+     * <p>The future fails as that of the other method does.
+     */
+    default CompletableFuture<MapChanges> watch(KeyRange range) {
+        throw new UnsupportedOperationException("this runtime cannot watch");
+    }
+
+    /**
+     * Waits for changes in a range of a {@link MapService}'s map. Nothing is ordered for this. At least one correct replica vouches
+     * for the result. To keep watching, call again with the result's position.
+     *
+     * <p>The future completes as soon as there is a change after {@code after}, or without changes when {@code wait} has passed, or
+     * with {@linkplain MapChanges#hasGap a gap} if the replicas no longer remember the changes. Cancelling it ends the wait. It
+     * completes on a thread of the client, so callbacks have to return quickly.
+     *
+     * <p>It fails with an {@link InvocationException}. {@link InvocationException.Reason#REFUSED} means that the service does not
+     * {@linkplain MapService#mayWatch allow} the watch, or has no map. {@link InvocationException.Reason#OVERLOADED} means that too
+     * many watches are open. {@link InvocationException.Reason#TIMEOUT} means that too few replicas answered within {@code
+     * clientTimeoutMillis}: it is safe to call again with the same position.
+     *
+     * @param after a position that an earlier watch returned, on any client of this cluster
+     * @param wait not negative
+     */
+    default CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
+        throw new UnsupportedOperationException("this runtime cannot watch");
     }
 
     /**

@@ -42,6 +42,19 @@ public abstract class MapService implements ReplicatedService {
         return false;
     }
 
+    /**
+     * Whether a client may {@linkplain BftClient#watch(KeyRange) watch} a range. By default, none may: a watch shows keys and values
+     * without {@link #execute}, and so bypasses all access rules there. Throw an {@link OperationRefusedException} to tell the
+     * client why not.
+     *
+     * <p>This runs on the service's thread, between batches, before each answer to a watch. It must be quick and change nothing.
+     *
+     * @param state the present map, read-only
+     */
+    protected boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
+        return false;
+    }
+
     /** The present state, read-only: for the methods of a {@link PredictingService}, and for tests. */
     public final StateMap state() {
         return map.view();

@@ -1,7 +1,6 @@
 package dev.quorate.core;
 
 import dev.quorate.crypto.Bytes;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -19,14 +18,7 @@ public record ProofQuery(Bytes from, Optional<Bytes> to, int limit) {
 
     /** @throws IllegalArgumentException if a bound is too long, the range is empty, or the limit is below 1 */
     public ProofQuery {
-        int longest = Math.max(from.length(), to.map(Bytes::length).orElse(0));
-        if (longest > MAX_BOUND_BYTES) {
-            throw new IllegalArgumentException(
-                    "the key is too long: a key has at most " + StateMap.MAX_KEY_BYTES + " bytes");
-        }
-        if (to.isPresent() && to.get().compareTo(from) <= 0) {
-            throw new IllegalArgumentException("the range is empty: its end must come after its first key");
-        }
+        KeyRange.requireValid(from, to);
         if (limit < 1) {
             throw new IllegalArgumentException("the limit must be at least 1, not " + limit);
         }
@@ -36,7 +28,7 @@ public record ProofQuery(Bytes from, Optional<Bytes> to, int limit) {
 
     /** Asks for the value of one key, or for its absence. */
     public static ProofQuery key(Bytes key) {
-        return new ProofQuery(key, Optional.of(successor(key)), 1);
+        return new ProofQuery(key, Optional.of(KeyRange.successor(key)), 1);
     }
 
     /** Asks for as many entries of a range as fit into one proof. */
@@ -46,15 +38,11 @@ public record ProofQuery(Bytes from, Optional<Bytes> to, int limit) {
 
     /** Whether the range holds no key but {@link #from}. */
     public boolean isSingleKey() {
-        return to.equals(Optional.of(successor(from)));
+        return to.equals(Optional.of(KeyRange.successor(from)));
     }
 
     /** The same query for the keys after {@code key}. Throws {@link IllegalArgumentException} if its range has none. */
     public ProofQuery after(Bytes key) {
-        return new ProofQuery(successor(key), to, limit);
-    }
-
-    private static Bytes successor(Bytes key) {
-        return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), key.length() + 1));
+        return new ProofQuery(KeyRange.successor(key), to, limit);
     }
 }

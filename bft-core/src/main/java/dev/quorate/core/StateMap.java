@@ -1,7 +1,6 @@
 package dev.quorate.core;
 
 import dev.quorate.crypto.Bytes;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -54,16 +53,7 @@ public interface StateMap {
 
     /** The entries whose keys begin with {@code prefix}: see {@link #range}. */
     default Iterable<Entry> withPrefix(Bytes prefix) {
-        int length = prefix.length();
-        while (length > 0 && prefix.at(length - 1) == (byte) 0xff) {
-            length--;
-        }
-        if (length == 0) {
-            return range(prefix, Optional.empty());
-        }
-        byte[] end = Arrays.copyOf(prefix.unsafeArray(), length);
-        end[length - 1]++;
-        return range(prefix, Optional.of(Bytes.wrap(end)));
+        return range(prefix, KeyRange.endOfPrefix(prefix));
     }
 
     /** The number of entries. Takes constant time. */
