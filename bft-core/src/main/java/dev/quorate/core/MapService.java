@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public abstract class MapService implements ReplicatedService {
     private final ServiceMap map =
-            new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayProve);
+            new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayProve, this::mayWatch);
 
     protected MapService() {}
 

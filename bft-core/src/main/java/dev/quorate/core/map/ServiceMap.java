@@ -1,6 +1,8 @@
 package dev.quorate.core.map;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
@@ -44,7 +46,15 @@ public final class ServiceMap {
         boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException;
     }
 
+    /** Decides who may watch. */
+    @FunctionalInterface
+    public interface WatchPolicy {
+        boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException;
+    }
+
     private final ProofPolicy proofPolicy;
+    private final WatchPolicy watchPolicy;
+    private final ChangeHistory history = new ChangeHistory();
     private final FieldFreezer freezer;
     private final FieldRestorer restorer;
     private final BooleanSupplier isInUse;
@@ -54,7 +64,13 @@ public final class ServiceMap {
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
     private long handedOverBytes;
 
-    public ServiceMap(FieldFreezer freezer, FieldRestorer restorer, BooleanSupplier isInUse, ProofPolicy proofPolicy) {
+    public ServiceMap(
+            FieldFreezer freezer,
+            FieldRestorer restorer,
+            BooleanSupplier isInUse,
+            ProofPolicy proofPolicy,
+            WatchPolicy watchPolicy) {
+        this.watchPolicy = watchPolicy;
         this.isInUse = isInUse;
         this.proofPolicy = proofPolicy;
         this.freezer = freezer;
@@ -67,6 +83,7 @@ public final class ServiceMap {
         try {
             byte[] result = Objects.requireNonNull(body.run(transaction), "the service returned null");
             tree = transaction.end();
+            history.add(at, transaction.changes());
             return result;
         } catch (Transaction.LimitException e) {
             throw new OperationRefusedException(e.getMessage());
@@ -83,6 +100,37 @@ public final class ServiceMap {
     /** Asks the service whether a client may get a proof from the map of a checkpoint. On any thread. */
     public boolean mayProve(ClientId client, ProofQuery query, Tree checkpoint) throws OperationRefusedException {
         return proofPolicy.mayProve(client, query, Transaction.reading(checkpoint));
+    }
+
+    /**
+     * Answers a watch, between batches. If {@code after} is {@code executed}, this only checks the permission.
+     *
+     * @param executed the last batch that was executed. A state before {@code after} is too old to judge the permission, and has
+     *     nothing to report
+     * @throws OperationRefusedException if the service does not allow the watch
+     */
+    public MapChanges changes(ClientId client, KeyRange range, SequenceNumber after, SequenceNumber executed)
+            throws OperationRefusedException {
+        if (!after.isAfter(executed) && !mayWatch(client, range)) {
+            throw new OperationRefusedException(
+                    "the service does not allow this client to watch these keys: see MapService.mayWatch");
+        }
+        return history.changes(range, after, executed);
+    }
+
+    private boolean mayWatch(ClientId client, KeyRange range) throws OperationRefusedException {
+        try {
+            return watchPolicy.mayWatch(client, range, view());
+        } catch (RuntimeException e) {
+            // The message stays here: the refusals of all replicas must be equal.
+            throw new OperationRefusedException(
+                    "the service's mayWatch threw " + e.getClass().getName());
+        }
+    }
+
+    /** The latest changes. */
+    public ChangeHistory history() {
+        return history;
     }
 
     /** From now on the map lives in this store. To be called before the replica starts. */
@@ -117,6 +165,7 @@ public final class ServiceMap {
 
     /** Replaces the map by that of a checkpoint, and the fields by all that is left in {@code fields}. */
     public void install(SequenceNumber at, Optional<MapRoot> root, SnapshotReader fields) throws IOException {
+        history.startOver(at);
         tree = store.install(at, root);
         handedOverBytes = 0;
         try {
@@ -166,6 +215,7 @@ public final class ServiceMap {
 
     /** Reads what {@link #freezeWhole} wrote. The tree gets another shape, which a service cannot see. */
     public void restoreWhole(SnapshotReader in) throws IOException {
+        history.startOver(null);
         restorer.restore(in);
         tree = Tree.empty(store::load);
         handedOverBytes = 0;

@@ -1,9 +1,12 @@
 package dev.quorate.core.map;
 
+import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -26,6 +29,7 @@ final class Transaction implements StateMap {
     /** Whether its operation is over. The nodes of its tree may be deleted from then on. */
     private boolean hasEnded;
 
+    private final List<Change> changes = new ArrayList<>();
     private int writes;
     private long writtenBytes;
 
@@ -48,6 +52,11 @@ final class Transaction implements StateMap {
         return tree;
     }
 
+    /** The writes so far, in their order. */
+    List<Change> changes() {
+        return changes;
+    }
+
     private void requireOpen() {
         if (hasEnded) {
             throw new IllegalStateException("the map of an operation is used after that operation: keep neither the"
@@ -67,6 +76,7 @@ final class Transaction implements StateMap {
         require(value.length(), MAX_VALUE_BYTES, "bytes in a value");
         count(key.length() + value.length());
         tree = tree.put(key, value, at);
+        changes.add(new Change(at, key.compact(), Optional.of(value.compact())));
     }
 
     @Override
@@ -74,7 +84,11 @@ final class Transaction implements StateMap {
         count(key.length());
         long before = tree.size();
         tree = tree.delete(key, at);
-        return tree.size() < before;
+        if (tree.size() == before) {
+            return false;
+        }
+        changes.add(new Change(at, key.compact(), Optional.empty()));
+        return true;
     }
 
     private void count(int bytes) {

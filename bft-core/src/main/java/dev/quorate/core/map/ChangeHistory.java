@@ -1,0 +1,133 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.MapChanges.Change;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The latest changes of a map, for watches. It is not replicated state: replicas remember different amounts. A write only appends to
+ * a list, which is sorted when a watch first reads it. For the service's thread.
+ */
+public final class ChangeHistory {
+    /** The oldest batches are forgotten when all changes together {@linkplain #weight weigh} more than this. */
+    public static final int MAX_BYTES = 16 << 20;
+
+    /** The most that the changes of one answer weigh. The largest entry fits. A batch that does not fit is a gap. */
+    public static final int MAX_ANSWER_BYTES = StateMap.MAX_VALUE_BYTES + (64 << 10);
+
+    /** About what a change takes on the heap beside its key and value. */
+    private static final int CHANGE_OVERHEAD = 128;
+
+    /** The changes at one position. */
+    private static final class Batch {
+        private final List<Change> written = new ArrayList<>();
+        private long bytes = CHANGE_OVERHEAD;
+
+        /** The last change of each key; null until it is needed. */
+        private NavigableMap<Bytes, Change> byKey;
+
+        private Collection<Change> within(KeyRange range) {
+            if (byKey == null) {
+                byKey = new TreeMap<>();
+                written.forEach(change -> byKey.put(change.key(), change));
+            }
+            NavigableMap<Bytes, Change> tail = byKey.tailMap(range.from(), true);
+            return range.to().map(to -> tail.headMap(to, false)).orElse(tail).values();
+        }
+    }
+
+    private final NavigableMap<SequenceNumber, Batch> batches = new TreeMap<>();
+
+    /** All changes after this position are here. Null while the position of a restored state is unknown. */
+    private SequenceNumber since = SequenceNumber.ZERO;
+
+    private long bytes;
+    private long steps;
+
+    /** How many bytes a change counts for, in the history and in an answer. */
+    public static int weight(Change change) {
+        return CHANGE_OVERHEAD
+                + change.key().length()
+                + change.value().map(Bytes::length).orElse(0);
+    }
+
+    /** The map was replaced by the one at this position; null if that is unknown. */
+    void startOver(SequenceNumber at) {
+        batches.clear();
+        bytes = 0;
+        since = at;
+    }
+
+    /** An operation has ended, and its writes stay. */
+    void add(SequenceNumber at, List<Change> changes) {
+        if (since == null) {
+            since = new SequenceNumber(Math.max(0, at.value() - 1));
+        }
+        if (changes.isEmpty() || !at.isAfter(since)) {
+            return;
+        }
+        Batch batch = batches.computeIfAbsent(at, position -> new Batch());
+        bytes -= batch.written.isEmpty() ? 0 : batch.bytes;
+        for (Change change : changes) {
+            batch.written.add(change);
+            batch.bytes += weight(change);
+        }
+        batch.byKey = null;
+        bytes += batch.bytes;
+        while (bytes > MAX_BYTES) {
+            Map.Entry<SequenceNumber, Batch> oldest = batches.pollFirstEntry();
+            bytes -= oldest.getValue().bytes;
+            since = oldest.getKey();
+        }
+    }
+
+    /** The keys that the batch at this position has changed. */
+    public ChangedKeys keysAt(SequenceNumber at) {
+        Batch batch = batches.get(at);
+        if (batch != null) {
+            return new ChangedKeys(batch.written.stream().map(Change::key).toList(), true);
+        }
+        return since == null || at.isAfter(since) ? ChangedKeys.NONE : ChangedKeys.UNKNOWN;
+    }
+
+    /** The changes of as many whole batches as fit into one answer. */
+    MapChanges changes(KeyRange range, SequenceNumber after, SequenceNumber executed) {
+        if (!executed.isAfter(after)) {
+            return new MapChanges(List.of(), after, false);
+        }
+        MapChanges gap = new MapChanges(List.of(), executed, true);
+        if (since == null || since.isAfter(after)) {
+            return gap;
+        }
+        List<Change> found = new ArrayList<>();
+        long room = MAX_ANSWER_BYTES;
+        for (Batch batch : batches.subMap(after, false, executed, true).values()) {
+            int whole = found.size();
+            steps++;
+            for (Change change : batch.within(range)) {
+                steps++;
+                room -= weight(change);
+                if (room < 0) {
+                    SequenceNumber before = new SequenceNumber(change.position().value() - 1);
+                    return whole == 0 ? gap : new MapChanges(found.subList(0, whole), before, false);
+                }
+                found.add(change);
+            }
+        }
+        return new MapChanges(found, executed, false);
+    }
+
+    /** How many batches and changes all watches so far have visited: a measure of their work. */
+    public long steps() {
+        return steps;
+    }
+}
