@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -84,9 +85,10 @@ class NewVersionTest {
         for (int call = 0; call < CALLS; call++) {
             add(100);
         }
+        // A view change may add empty batches, so positions do not count calls.
         eventually()
                 .until(() -> replicas.stream()
-                        .allMatch(one -> one.status().executed().value() == CALLS));
+                        .allMatch(one -> NettyRuntime.metrics(one).requestsExecuted() == CALLS));
     }
 
     /** A thread that is interrupted closes a replica without waiting for a checkpoint. */
@@ -138,7 +140,13 @@ class NewVersionTest {
 
         startAll(WithFee::new);
         int quorum = protocol.quorum(replicas.size());
-        eventually().until(() -> replicas.stream().filter(Replica::isRunning).count() < quorum);
+        // The replicas may be in different views. Then they meet, and replay, only once a request waits.
+        try (BftClient client = folder.connect(0)) {
+            CompletableFuture<byte[]> unanswered = client.invoke(Counter.add(0));
+            eventually()
+                    .until(() -> replicas.stream().filter(Replica::isRunning).count() < quorum);
+            assertThat(unanswered).isNotDone();
+        }
         closeAll();
 
         startAll(Counter::new);
