@@ -32,6 +32,7 @@
     <module>bft-usig-isolated</module>
     <module>bft-core</module>
     <module>bft-state-rocksdb</module>
+    <module>bft-junit</module>
     <module>bft-test-support</module>
     <module>bft-transport</module>
     <module>bft-trace</module>
@@ -177,6 +178,11 @@
       <dependency>
         <groupId>dev.quorate</groupId>
         <artifactId>bft-store-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
+        <artifactId>bft-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

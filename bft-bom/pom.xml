@@ -96,6 +96,11 @@
         <artifactId>bft-store-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
+        <artifactId>bft-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 </project>

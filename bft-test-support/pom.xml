@@ -12,7 +12,7 @@
 
   <artifactId>bft-test-support</artifactId>
   <name>${project.artifactId}</name>
-  <description>Ports, clusters and time limits for Quorate's own tests; not published</description>
+  <description>Keys, a service and time limits for Quorate's own tests; not published</description>
 
   <properties>
     <module.name>dev.quorate.testing</module.name>
@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>bft-core</artifactId>
+      <artifactId>bft-junit</artifactId>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

@@ -38,6 +38,8 @@ class FloorsTest {
             .definedBy("dev.quorate.objects..")
             .layer("store test kit")
             .definedBy("dev.quorate.store.testkit..")
+            .layer("JUnit extension")
+            .definedBy("dev.quorate.junit..")
             .whereLayer("crypto")
             .mayNotAccessAnyLayer()
             .whereLayer("usig")
@@ -61,6 +63,8 @@ class FloorsTest {
             .whereLayer("objects")
             .mayOnlyAccessLayers("crypto", "core", "simulator")
             .whereLayer("store test kit")
+            .mayOnlyAccessLayers("crypto", "core")
+            .whereLayer("JUnit extension")
             .mayOnlyAccessLayers("crypto", "core")
             .ensureAllClassesAreContainedInArchitectureIgnoring("dev.quorate.project")
             .because("a floor that knows what stands on it cannot be used, tested or understood without it");

@@ -20,6 +20,11 @@ public final class Counter implements ReplicatedService {
         return ByteBuffer.wrap(result).getLong();
     }
 
+    /** The sum so far. */
+    public long value() {
+        return value;
+    }
+
     @Override
     public byte[] execute(Operation operation) {
         value += operation.asLong();

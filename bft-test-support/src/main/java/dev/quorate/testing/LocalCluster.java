@@ -17,6 +17,7 @@ import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.junit.Ports;
 import dev.quorate.usig.Usig;
 import java.io.IOException;
 import java.nio.file.Path;

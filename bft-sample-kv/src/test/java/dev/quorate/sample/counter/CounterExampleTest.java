@@ -2,7 +2,7 @@ package dev.quorate.sample.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.testing.Ports;
+import dev.quorate.junit.Ports;
 import org.junit.jupiter.api.Test;
 
 class CounterExampleTest {

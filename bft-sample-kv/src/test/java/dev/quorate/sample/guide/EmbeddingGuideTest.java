@@ -22,7 +22,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.testing.Ports;
+import dev.quorate.junit.Ports;
 import dev.quorate.trace.BoundedTrace;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -161,6 +161,11 @@ final class EpochRuntime {
         network.close();
     }
 
+    /** Closes the connections that stand now. */
+    void closeConnections() {
+        network.closeConnections();
+    }
+
     ReplicaStatus status() {
         return network.describe(loop.status(STATUS_TIMEOUT_MILLIS));
     }

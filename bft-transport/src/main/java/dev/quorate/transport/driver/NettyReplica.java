@@ -5,6 +5,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.runtime.ControlledReplica;
 import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
@@ -18,6 +19,8 @@ import dev.quorate.transport.report.ReplicaReports;
 import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * A replica in production: the threads and channels around a {@link ReplicaLifecycle}. They live as long as the replica, and so
  * do its reports. The replica thread runs one {@link EpochRuntime} after the other. Thread-safe.
  */
-public final class NettyReplica implements Replica {
+public final class NettyReplica implements ControlledReplica {
     private static final Logger LOG = LoggerFactory.getLogger(NettyReplica.class);
     private static final long STOP_TIMEOUT_MILLIS = 5000;
     private static final long CHECKPOINT_TIMEOUT_MILLIS = 10_000;
@@ -46,7 +49,9 @@ public final class NettyReplica implements Replica {
     private volatile boolean stopping;
     private volatile boolean running = true;
     private volatile boolean removed;
+    private volatile boolean leftReplay;
 
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final CountDownLatch released = new CountDownLatch(1);
 
@@ -63,10 +68,7 @@ public final class NettyReplica implements Replica {
         channels = new ReplicaChannels(name);
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors());
         service = new ServiceThread(
-                name + "-service",
-                core.service(),
-                lifecycle::keep,
-                failure -> fail("the service cannot go on", failure));
+                name + "-service", core.service(), lifecycle::keep, cause -> fail("the service cannot go on", cause));
         thread = new Thread(this::run, name);
         thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
     }
@@ -112,11 +114,14 @@ public final class NettyReplica implements Replica {
             warnOfReplay();
         } catch (HaltException e) {
             LOG.error("{} stops, since its state is wrong: {}", id(), e.getMessage());
+            failure.complete(e);
         } catch (IOException | ConfigException e) {
             LOG.error("{} cannot enter the next epoch: {}. Correct that, and restart it", id(), e.getMessage());
+            failure.complete(e);
         } catch (Throwable e) {
             // A stopped replica is safe; one that goes on after a step that was cut short may not be.
             LOG.error("{} stops after an unexpected failure", id(), e);
+            failure.complete(e);
         } finally {
             running = false;
             service.stop();
@@ -128,6 +133,7 @@ public final class NettyReplica implements Replica {
     /** Only now is it certain: the replica may have executed more since the checkpoint for which it waited. */
     private void warnOfReplay() {
         if (replays() && lifecycle.current().core().protocol().hasResultsToReplay()) {
+            leftReplay = true;
             LOG.info(
                     "{} stops without a last checkpoint, and will replay its log: start it with the same version of"
                             + " its service",
@@ -147,6 +153,7 @@ public final class NettyReplica implements Replica {
         } else {
             LOG.error("{} stops: {}", id(), what, cause);
         }
+        failure.complete(cause);
         stop();
     }
 
@@ -197,9 +204,37 @@ public final class NettyReplica implements Replica {
     @Override
     public void close() {
         awaitCheckpoint();
+        kill();
+    }
+
+    // --- for tests
+
+    @Override
+    public void kill() {
         stop();
         release();
         reports.awaitListener(STOP_TIMEOUT_MILLIS);
+    }
+
+    @Override
+    public void isolate() {
+        channels.isolate();
+        epoch.closeConnections();
+    }
+
+    @Override
+    public void reconnect() throws IOException {
+        channels.reconnect();
+    }
+
+    @Override
+    public CompletionStage<Throwable> failure() {
+        return failure.minimalCompletionStage();
+    }
+
+    @Override
+    public boolean hasLeftReplay() {
+        return leftReplay;
     }
 
     // --- the end

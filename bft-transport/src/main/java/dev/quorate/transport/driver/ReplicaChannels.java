@@ -50,6 +50,12 @@ final class ReplicaChannels {
     /** Incoming connections, held between two epochs. */
     private final List<Connection> accepted = new ArrayList<>();
 
+    /** The current epoch's setup, and the replicas that this one dials in it. Null unless an epoch is under way. */
+    private ChannelSetup setup;
+
+    private List<ReplicaInfo> higher;
+    private volatile boolean isolated;
+
     /** @param name begins the names of the threads */
     ReplicaChannels(String name) {
         loops = IoThreads.eventLoops(name + "-io", MAX_EVENT_LOOPS);
@@ -82,27 +88,56 @@ final class ReplicaChannels {
      *
      * @throws IOException if the replica cannot listen at its address
      */
-    synchronized void begin(ChannelSetup setup, ClusterConfig config, ReplicaId id) throws IOException {
+    synchronized void begin(ChannelSetup next, ClusterConfig config, ReplicaId id) throws IOException {
         ReplicaInfo before = self;
+        setup = next;
+        higher = config.replicas().stream()
+                .filter(replica -> replica.id().compareTo(id) > 0)
+                .toList();
         self = config.replica(id);
         boolean staysWhereItIs = before != null && self.host().equals(before.host()) && self.port() == before.port();
         if (!staysWhereItIs || !self.key().equals(before.key())) {
             closeConnections(); // Peers now expect another address or key.
         }
-        accepted.forEach(connection -> connection.goOn(setup));
+        accepted.forEach(connection -> connection.goOn(next));
         accepted.clear();
+        if (isolated) {
+            return;
+        }
         if (listener == null) {
             listener = new Listener(loops, setup, self);
         } else if (staysWhereItIs) {
             listener.goOn(setup);
         } else {
             listener.close();
-            listener = listenElsewhere(setup);
+            listener = listenWhenFree();
         }
-        List<ReplicaInfo> higher = config.replicas().stream()
-                .filter(replica -> replica.id().compareTo(id) > 0)
-                .toList();
+        dial();
+    }
+
+    private void dial() {
         dialers = dialers.goOn(setup, higher, replica -> new Dialer(loops.next(), setup, replica, new DialLimit(1)));
+    }
+
+    /** Neither listens nor dials until {@link #reconnect}. The caller closes the connections that were accepted. */
+    synchronized void isolate() {
+        isolated = true;
+        closeAll();
+        listener = null;
+    }
+
+    boolean isIsolated() {
+        return isolated;
+    }
+
+    /** Ends an isolation. Between two epochs, the next one listens and dials. */
+    synchronized void reconnect() throws IOException {
+        boolean wasIsolated = isolated;
+        isolated = false;
+        if (wasIsolated && setup != null) {
+            listener = listenWhenFree();
+            dial();
+        }
     }
 
     /** Whether an epoch has begun before. */
@@ -116,7 +151,7 @@ final class ReplicaChannels {
     }
 
     /** The new address may overlap with the old one, which is free a moment after its listener has closed. */
-    private Listener listenElsewhere(ChannelSetup setup) throws IOException {
+    private Listener listenWhenFree() throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return new Listener(loops, setup, self);
@@ -140,6 +175,7 @@ final class ReplicaChannels {
      * @param connections that others have dialled
      */
     synchronized void pause(List<Connection> connections) {
+        setup = null;
         if (listener != null) { // Not if the epoch had ended before this replica started.
             listener.pause();
         }
@@ -149,6 +185,11 @@ final class ReplicaChannels {
 
     /** Disconnects, so that no peer mistakes this replica for a live one. Returns at once. */
     synchronized void disconnect() {
+        setup = null;
+        closeAll();
+    }
+
+    private void closeAll() {
         if (listener != null) {
             listener.close();
         }

@@ -148,6 +148,11 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
             return;
         }
         channels.disconnect();
+        closeConnections();
+    }
+
+    /** Closes the connections that stand now. On any thread. */
+    void closeConnections() {
         for (int id = 0; id < replicas.length(); id++) {
             Connection connection = replicas.get(id);
             if (connection != null) {
@@ -159,9 +164,13 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
 
     // --- on event loops
 
+    private boolean refusesAll() {
+        return closed || channels.isIsolated();
+    }
+
     @Override
     public Optional<Receiver> opened(Connection connection) {
-        if (closed) {
+        if (refusesAll()) {
             return Optional.empty();
         }
         if (connection.peer() instanceof Peer.OfReplica replica) {
@@ -171,12 +180,19 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 return Optional.empty();
             }
             Receiver receiver = replicaConnected(replica.id(), connection);
-            return closed ? Optional.empty() : Optional.of(receiver); // Nothing would close one added this late.
+            if (refusesAll()) {
+                connection.close(); // Nothing else would close one added this late.
+            }
+            return Optional.of(receiver);
         }
         ClientId client = ((Peer.OfClient) connection.peer()).id();
-        return files.exceed(2 * limits.spareFiles()) && clients.add(client, connection) && !closed
-                ? Optional.of(receiver(connection, () -> {}, () -> clients.remove(client, connection)))
-                : Optional.empty();
+        if (!files.exceed(2 * limits.spareFiles()) || !clients.add(client, connection)) {
+            return Optional.empty();
+        }
+        if (refusesAll()) {
+            connection.close();
+        }
+        return Optional.of(receiver(connection, () -> {}, () -> clients.remove(client, connection)));
     }
 
     @Override

@@ -3,9 +3,9 @@ package dev.quorate.sample.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.junit.Ports;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
-import dev.quorate.testing.Ports;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;

@@ -4,10 +4,10 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.junit.Ports;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
-import dev.quorate.testing.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,19 +1,23 @@
-package dev.quorate.testing;
+package dev.quorate.junit;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.Stream;
 
 /**
  * Loopback ports that stay free until a test binds them, even if several builds run on one machine. Thread-safe.
  *
- * <p>A JVM reserves a block of ports by listening on the block's first port until it exits. It hands out each of the
- * block's other ports once.
+ * <p>A JVM reserves a block of ports by listening on the block's first port until it exits. It hands out the block's
+ * other ports. A port is handed out again only long after the {@link TestCluster} that had it was closed.
  */
 public final class Ports {
+    static final String HOST = "127.0.0.1";
+
     /** Below the ports that {@code kv} picks, and below those that systems give to outgoing connections. */
     private static final int FIRST = 10_000;
 
@@ -23,12 +27,23 @@ public final class Ports {
     /** Referenced, because the garbage collector closes unreachable sockets. */
     private static final List<ServerSocket> RESERVATIONS = new ArrayList<>();
 
+    /** So many released ports wait for their turn, because a client that a test has left open may still dial one. */
+    private static final int RESTING = 500;
+
+    private static final Queue<Integer> RELEASED = new ArrayDeque<>();
+
     private static int next = FIRST;
 
     private Ports() {}
 
     /** A port that nobody listens on, and that no other test gets. */
     public static synchronized int next() {
+        while (RELEASED.size() > RESTING) {
+            int port = RELEASED.remove();
+            if (isFree(port)) {
+                return port;
+            }
+        }
         while (next < END) {
             int port = next++;
             if (port % BLOCK == 0) {
@@ -48,7 +63,7 @@ public final class Ports {
 
     /** The next port as {@code 127.0.0.1:PORT}. */
     public static String address() {
-        return "127.0.0.1:" + next();
+        return HOST + ":" + next();
     }
 
     /** That many different addresses. */
@@ -59,6 +74,10 @@ public final class Ports {
     /** A loopback socket that already listens. The caller closes it. */
     public static ServerSocket listen() throws IOException {
         return bind(next());
+    }
+
+    static synchronized void release(List<Integer> ports) {
+        RELEASED.addAll(ports);
     }
 
     private static void reserveOrSkip(int block) {
@@ -78,6 +97,6 @@ public final class Ports {
     }
 
     private static ServerSocket bind(int port) throws IOException {
-        return new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
+        return new ServerSocket(port, 0, InetAddress.getByName(HOST));
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorate.testing;
+package dev.quorate.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PortsTest {
+    @Test
+    void aLongRunOfClustersReusesItsPortsButNotAtOnce() {
+        List<Integer> ports = new ArrayList<>();
+        for (int cluster = 0; cluster < 300; cluster++) {
+            List<Integer> own = Ports.next(4);
+            ports.addAll(own);
+            Ports.release(own);
+        }
+        assertThat(ports.subList(0, 400)).doesNotHaveDuplicates();
+        assertThat(ports.stream().distinct().count()).isLessThan(600);
+    }
+
     /** A second copy of the class shares nothing with the first but the machine, like that of another build. */
     @Test
     void twoBuildsNeverGetTheSamePort() throws Exception {

@@ -1,0 +1,23 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.Replica;
+import java.io.IOException;
+import java.util.concurrent.CompletionStage;
+
+/** A replica with the controls that {@code bft-junit} needs from a runtime. Thread-safe. */
+public interface ControlledReplica extends Replica {
+    /** Closes the replica without waiting for a checkpoint. */
+    void kill();
+
+    /** Closes all connections, and neither listens nor dials until {@link #reconnect}. The replica keeps running. */
+    void isolate();
+
+    /** Ends an isolation. Throws if the replica cannot listen at its address. */
+    void reconnect() throws IOException;
+
+    /** Completes with the cause if the replica stops because of a failure, before {@link #isRunning} turns false. */
+    CompletionStage<Throwable> failure();
+
+    /** Whether the replica has stopped with operations that its next start will execute again. */
+    boolean hasLeftReplay();
+}

@@ -1,0 +1,20 @@
+package dev.quorate.junit;
+
+import dev.quorate.core.ClusterFolder.Choices;
+import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicatedService;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+
+/** What a {@link TestClusterBuilder} has collected. */
+record Plan(
+        Supplier<? extends ReplicatedService> service,
+        Choices choices,
+        int replicas,
+        int clients,
+        int administrators,
+        Optional<Path> folder,
+        ObjIntConsumer<Replica.Builder> options,
+        boolean startsReplicas) {}

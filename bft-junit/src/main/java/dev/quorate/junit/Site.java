@@ -1,0 +1,113 @@
+package dev.quorate.junit;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterFolder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The folder and the ports of an open cluster. */
+final class Site {
+    private final ClusterFolder folder;
+    private final boolean isTemporary;
+    private final List<Integer> ports = new ArrayList<>();
+
+    private Site(ClusterFolder folder, boolean isTemporary) {
+        this.folder = folder;
+        this.isTemporary = isTemporary;
+    }
+
+    /** Creates a cluster, or gives the one in the plan's folder ports that are free now. */
+    static Site open(Plan plan) {
+        Path path = plan.folder().orElseGet(() -> unchecked(() -> Files.createTempDirectory("quorate-test-")));
+        Site site = new Site(new ClusterFolder(path), plan.folder().isEmpty());
+        try {
+            return unchecked(() -> Files.exists(site.folder.configFile()) ? site.move() : site.create(plan));
+        } catch (RuntimeException e) {
+            site.close();
+            throw e;
+        }
+    }
+
+    private Site create(Plan plan) throws IOException {
+        List<String> addresses = Stream.generate(() -> Ports.HOST + ":" + nextPort())
+                .limit(plan.replicas())
+                .toList();
+        ClusterFolder.create(folder.path(), plan.choices(), addresses, plan.clients());
+        if (plan.administrators() > 0) {
+            folder.addAdministrators(plan.administrators(), plan.administrators());
+        }
+        return this;
+    }
+
+    private Site move() throws IOException {
+        ClusterConfig old = folder.config();
+        List<ReplicaInfo> moved = old.replicas().stream()
+                .map(replica -> new ReplicaInfo(replica.id(), Ports.HOST, nextPort(), replica.key(), replica.number()))
+                .toList();
+        ClusterConfig config = new ClusterConfig(
+                old.clusterId(),
+                old.protocol(),
+                old.signatureScheme(),
+                moved,
+                old.clients(),
+                old.limits(),
+                old.fastReads(),
+                old.usig(),
+                old.administrators(),
+                old.epoch());
+        Files.writeString(folder.configFile(), config.toYaml());
+        return this;
+    }
+
+    private int nextPort() {
+        int port = Ports.next();
+        ports.add(port);
+        return port;
+    }
+
+    ClusterFolder folder() {
+        return folder;
+    }
+
+    ClusterConfig config() {
+        return unchecked(folder::config);
+    }
+
+    boolean isTemporary() {
+        return isTemporary;
+    }
+
+    /** Gives the ports back, and deletes a temporary folder. No replica may run any more. */
+    void close() {
+        Ports.release(ports);
+        if (!isTemporary) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(folder.path())) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot delete the cluster's folder " + folder.path(), e);
+        }
+    }
+
+    interface Io<T> {
+        T get() throws IOException;
+    }
+
+    static <T> T unchecked(Io<T> work) {
+        try {
+            return work.get();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+}

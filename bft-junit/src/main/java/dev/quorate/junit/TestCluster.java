@@ -1,0 +1,324 @@
+package dev.quorate.junit;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicatedService;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+
+/**
+ * Real replicas of a service in the test's process, with sockets and stores. It needs {@code bft-transport} on the class path.
+ *
+ * <pre>
+ * &#64;RegisterExtension
+ * final TestCluster cluster = TestCluster.of(Ledger::new).build();
+ * </pre>
+ *
+ * <p>In an instance field, each test gets a new cluster. In a static field, the tests of the class share one. Without the
+ * extension, use {@link TestClusterBuilder#open()} in a try-with-resources statement.
+ *
+ * <p>Methods name a replica by its {@linkplain ClusterConfig.ReplicaInfo#number number}; the first is 0. A replica that
+ * <em>halts</em>, which means that it stops because of a failure, fails the test with the cause. All clients are closed
+ * then, so that no call waits for its timeout. A wait fails with an {@link AssertionError} after two minutes. An {@link
+ * java.io.IOException} is thrown as an {@link java.io.UncheckedIOException}.
+ *
+ * <p>Thread-safe, but only one thread at a time may start or stop replicas.
+ */
+public final class TestCluster
+        implements AutoCloseable,
+                BeforeAllCallback,
+                BeforeEachCallback,
+                TestExecutionExceptionHandler,
+                AfterEachCallback,
+                AfterAllCallback {
+    private record Parts(Site site, Clients clients, Halts halts, Replicas replicas) {}
+
+    private final Plan plan;
+
+    /** Null unless the cluster is open. */
+    private volatile Parts parts;
+
+    /** The id of the class or the test that has opened the cluster, and will close it. */
+    private volatile String owner;
+
+    TestCluster(Plan plan) {
+        this.plan = plan;
+    }
+
+    /** @param service makes a new instance, in its initial state, for each start of a replica */
+    public static TestClusterBuilder of(Supplier<? extends ReplicatedService> service) {
+        return new TestClusterBuilder(service);
+    }
+
+    // --- clients
+
+    /** The client with this id. Each call returns the same one until that is closed. The cluster closes it at its end. */
+    public BftClient client(int id) {
+        parts().halts.check();
+        return parts().clients.shared(id);
+    }
+
+    /** One more client with this id, in a session of its own. The cluster closes it at its end. */
+    public BftClient connect(int id) {
+        parts().halts.check();
+        return parts().clients.connect(id);
+    }
+
+    /**
+     * Changes the running cluster as its administrators, and returns the new configuration once it is in force.
+     *
+     * @throws java.util.concurrent.CompletionException if the replicas refuse the change, or it times out
+     */
+    public ClusterConfig change(UnaryOperator<ClusterChange> change) {
+        return parts().clients.change(change);
+    }
+
+    // --- what it consists of
+
+    /** The folder with the configuration, all keys and the stores. */
+    public ClusterFolder folder() {
+        return parts().site.folder();
+    }
+
+    /** The configuration in the folder, which the replicas keep up to date. */
+    public ClusterConfig config() {
+        return parts().site.config();
+    }
+
+    /** The replica as it was started last. It may have stopped since. */
+    public Replica replica(int number) {
+        return parts().replicas.get(number).replica;
+    }
+
+    /** The replicas that are running, in the order of their numbers. */
+    public List<Replica> replicas() {
+        return parts().replicas.running().stream()
+                .<Replica>map(run -> run.replica)
+                .toList();
+    }
+
+    /** The service of that replica. Read it only after {@link #awaitCaughtUp}, while no call is under way; never change it. */
+    public ReplicatedService service(int number) {
+        return parts().replicas.get(number).service;
+    }
+
+    /** The number of the primary, according to the replicas that run and are not isolated. */
+    public int primary() {
+        return parts().replicas
+                .primary()
+                .orElseThrow(() -> new IllegalStateException("No replica is reachable: start or reconnect one"));
+    }
+
+    // --- one replica
+
+    /** Starts a replica on its store, with the cluster's current version of the service. Does not wait until it has caught up. */
+    public Replica start(int number) {
+        return start(number, parts().replicas.newService());
+    }
+
+    /** Starts a replica with another service, for this start only. */
+    public Replica start(int number, ReplicatedService service) {
+        return start(number, service, builder -> {});
+    }
+
+    /** The same with further options, which apply after those of {@link TestClusterBuilder#eachReplica}. */
+    public Replica start(int number, ReplicatedService service, Consumer<Replica.Builder> options) {
+        return parts().replicas.start(number, Objects.requireNonNull(service), options);
+    }
+
+    /** Stops a replica in an orderly way: it first has the cluster take a checkpoint. Does nothing if it has stopped. */
+    public void stop(int number) {
+        parts().replicas.stop(parts().replicas.get(number));
+    }
+
+    /** Stops a replica without a checkpoint, so that its next start replays its log. Does nothing if it has stopped. */
+    public void kill(int number) {
+        parts().replicas.kill(parts().replicas.get(number));
+    }
+
+    /** {@linkplain #stop Stops} a replica, and {@linkplain #start(int) starts} it again. */
+    public Replica restart(int number) {
+        stop(number);
+        return start(number);
+    }
+
+    /** Closes a replica's connections to peers and clients, and allows no new ones until it is reconnected or restarted. */
+    public void isolate(int number) {
+        parts().replicas.setIsolated(parts().replicas.get(number), true);
+    }
+
+    /** Ends an isolation. Does not wait until the replica has caught up. */
+    public void reconnect(int number) {
+        parts().replicas.setIsolated(parts().replicas.get(number), false);
+    }
+
+    // --- all replicas
+
+    /** Starts the replicas that are not running, and waits until all are connected and have caught up. */
+    public void startAll() {
+        parts().replicas.startAll();
+    }
+
+    /** The same with another version of the service, which later starts use, too. */
+    public void startAll(Supplier<? extends ReplicatedService> version) {
+        parts().replicas.use(Objects.requireNonNull(version));
+        startAll();
+    }
+
+    /**
+     * Ends all isolations, and stops the running replicas at a checkpoint, so that none has anything to replay. If fewer
+     * than a quorum run, they stop without one. No call may be under way.
+     */
+    public void stopAll() {
+        parts().replicas.stopAll();
+    }
+
+    /** {@linkplain #kill Kills} all replicas. */
+    public void killAll() {
+        parts().replicas.killAll();
+    }
+
+    /** {@linkplain #stopAll Stops} all replicas, and starts them on their stores with another version. Clients stay open. */
+    public void upgrade(Supplier<? extends ReplicatedService> version) {
+        Objects.requireNonNull(version);
+        stopAll();
+        startAll(version);
+    }
+
+    // --- waiting
+
+    /** Waits until each replica that runs and is not isolated has executed all that any replica has executed so far. */
+    public void awaitCaughtUp() {
+        parts().replicas.awaitCaughtUp();
+    }
+
+    /** Waits for a condition. A failure says {@code what} was awaited, and shows each replica's status. */
+    public void await(String what, BooleanSupplier condition) {
+        parts().replicas.await(what, condition);
+    }
+
+    /** From now on, a replica that halts does not fail the test. */
+    public void allowHalts() {
+        parts().halts.allow();
+    }
+
+    /** Waits until a replica has halted, and returns the cause. Call {@link #allowHalts} before it can halt. */
+    public Throwable awaitHalt(int number) {
+        Replicas.Run run = parts().replicas.get(number);
+        CompletableFuture<Throwable> cause = run.replica.failure().toCompletableFuture();
+        await("replica " + number + " to halt", () -> cause.isDone() && !run.replica.isRunning());
+        return cause.join();
+    }
+
+    // --- opening and closing
+
+    private Parts parts() {
+        Parts open = parts;
+        if (open == null) {
+            throw new IllegalStateException("The cluster is not open. Put @RegisterExtension on its field and use it"
+                    + " inside a test, or create it with open() instead of build()");
+        }
+        return open;
+    }
+
+    void open() {
+        Site site = Site.open(plan);
+        Clients clients = new Clients(site, plan.choices().limits().get(Limit.CLIENT_TIMEOUT));
+        Halts halts = new Halts(clients::closeAll);
+        parts = new Parts(site, clients, halts, new Replicas(site, plan, halts));
+        try {
+            if (plan.startsReplicas()) {
+                startAll();
+            }
+        } catch (RuntimeException | Error e) {
+            release();
+            throw e;
+        }
+    }
+
+    /**
+     * Closes all clients and replicas, and deletes a temporary folder. In any other folder the replicas {@linkplain
+     * #stopAll stop at a checkpoint}, so that another version can open it. Further calls do nothing.
+     *
+     * @throws AssertionError if a replica has halted, and that was not allowed
+     */
+    @Override
+    public void close() {
+        Parts open = parts;
+        if (open == null) {
+            return;
+        }
+        try {
+            open.clients.closeAll();
+            if (!open.site.isTemporary()) {
+                stopAll();
+            }
+        } finally {
+            release();
+        }
+        open.halts.check();
+    }
+
+    private void release() {
+        Parts open = parts();
+        parts = null;
+        open.replicas.release();
+        open.site.close();
+    }
+
+    // --- called by JUnit
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        beforeEach(context);
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        if (owner == null) {
+            owner = context.getUniqueId();
+            if (parts == null) {
+                open();
+            }
+        }
+    }
+
+    /** A halt explains the failure better than the exception of a client that was closed because of it. */
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable thrown) throws Throwable {
+        Optional<AssertionError> halt = Optional.ofNullable(parts).flatMap(open -> open.halts.failure());
+        halt.ifPresent(failure -> failure.addSuppressed(thrown));
+        throw halt.isPresent() ? halt.get() : thrown;
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        if (context.getUniqueId().equals(owner)) {
+            owner = null;
+            close();
+        } else if (parts != null) {
+            parts().halts.check();
+        }
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        afterEach(context);
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * Runs real replicas of a service in a test's process: see {@link dev.quorate.junit.TestCluster}.
+ *
+ * <p>API level: stable.
+ */
+package dev.quorate.junit;
