@@ -1,10 +1,10 @@
 package dev.quorate.objects;
 
-import dev.quorate.core.Operation;
-import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateView;
 import dev.quorate.objects.codec.Access;
+import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,16 +21,21 @@ final class HostedObject {
     private final Supplier<?> objects;
     private final List<Signature> signatures;
     private final StateFields fields;
+    private final StoredFields stored;
+    private final Tables tables;
     private Object object;
 
     /** @param objects makes one in its initial state */
-    HostedObject(Class<?> type, Supplier<?> objects) {
+    HostedObject(Class<?> type, Supplier<?> objects, Tables tables) {
+        this.tables = tables;
         this.type = type;
         this.objects = objects;
         this.signatures = Signature.of(type);
         signatures.forEach(signature -> Access.open(signature.method()));
         this.object = create();
         this.fields = new StateFields(object);
+        this.stored = new StoredFields(name(), object.getClass(), tables);
+        stored.bind(object);
     }
 
     private Object create() {
@@ -42,26 +47,41 @@ final class HostedObject {
     }
 
     String name() {
-        return type.getSimpleName();
+        return Names.of(type);
     }
 
     List<Signature> signatures() {
         return signatures;
     }
 
+    StateFields fields() {
+        return fields;
+    }
+
+    /** Carries the reply to a call that threw a declared exception out of the map's transaction, which is then rolled back. */
+    static final class Declared extends Exception {
+        private static final long serialVersionUID = 1;
+        final byte[] reply;
+
+        private Declared(byte[] reply) {
+            super(null, null, false, false);
+            this.reply = reply;
+        }
+    }
+
     /**
-     * Executes a call, and returns the bytes of its result or of the exception that the object threw.
+     * Executes a call, and returns the bytes of its result.
      *
      * @param checksReads whether to look if a {@link ReadOnly} method changes the state, which takes its time
      */
-    byte[] call(Signature signature, Operation operation, boolean checksReads) throws Exception {
-        if (!checksReads || !signature.isReadOnly()) {
-            return call(signature, operation);
+    byte[] call(Call call, boolean checksReads) throws Exception {
+        if (!checksReads || !call.signature().isReadOnly()) {
+            return call(call);
         }
         byte[] before = state();
-        byte[] result = call(signature, operation);
+        byte[] result = call(call);
         if (!Arrays.equals(before, state())) {
-            throw new AssertionError(signature + " is @ReadOnly, and changes the state of the object");
+            throw new AssertionError(call.signature() + " is @ReadOnly, and changes the state of the object");
         }
         return result;
     }
@@ -72,17 +92,13 @@ final class HostedObject {
         return bytes.toByteArray();
     }
 
-    private byte[] call(Signature signature, Operation operation) throws Exception {
-        Object[] arguments;
+    private byte[] call(Call call) throws Exception {
         try {
-            arguments = signature.arguments(operation.bytes());
-        } catch (IllegalArgumentException e) {
-            throw new OperationRefusedException(e.getMessage());
-        }
-        try {
-            return signature.returned(result(signature.method().invoke(object, arguments)));
+            byte[] reply = call.returned(result(call.signature().method().invoke(object, call.arguments())));
+            tables.flush();
+            return reply;
         } catch (InvocationTargetException e) {
-            return thrown(signature, e.getCause());
+            throw thrown(call, e.getCause());
         }
     }
 
@@ -101,21 +117,27 @@ final class HostedObject {
         }
     }
 
-    private static byte[] thrown(Signature signature, Throwable cause) throws Exception {
+    private static Exception thrown(Call call, Throwable cause) {
         if (cause instanceof Error error) {
             throw error;
         }
-        Exception exception = (Exception) cause;
-        return signature.thrown(exception).orElseThrow(() -> exception);
+        return call.thrown(cause).<Exception>map(Declared::new).orElse((Exception) cause);
     }
 
-    void write(SnapshotWriter out) throws IOException {
+    /** The plain fields as they are now, to be written on another thread. */
+    StateView freeze() throws IOException {
+        byte[] state = state();
+        return out -> out.write(state);
+    }
+
+    private void write(SnapshotWriter out) throws IOException {
         fields.write(object, out);
     }
 
     void read(SnapshotReader in) throws IOException {
         Object restored = create();
         fields.read(restored, in);
+        stored.bind(restored);
         object = restored;
     }
 

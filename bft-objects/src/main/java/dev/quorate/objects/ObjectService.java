@@ -1,23 +1,20 @@
 package dev.quorate.objects;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
-import dev.quorate.core.SnapshotWriter;
-import dev.quorate.crypto.Bytes;
-import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.StateView;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * Replicates plain Java objects. Write an interface and a class that implements it:
@@ -42,28 +39,23 @@ import java.util.random.RandomGenerator;
  * accounts.deposit("ann", 100);
  * }</pre>
  *
- * <p>The object's state is what its fields hold, except {@code transient} ones. One thread at a time calls it, so it
- * needs no locks. What its methods take, return and throw, and what its fields hold, has to be of types that can be
- * written identically on every machine: numbers, text, time, {@code byte[]}, enums, records, and collections, maps and
- * {@code Optional} of these. Other types are refused when the service is made.
+ * <p>The object's state is what its fields hold, except {@code transient} ones. Keep whatever grows in a {@link StoredMap}, {@link
+ * StoredSet}, {@link StoredQueue} or {@link StoredValue}. One thread at a time calls the object, so it needs no locks. A call that
+ * throws changes nothing.
+ *
+ * <p>What its methods take, return and throw, and what its fields hold, has to be of types that can be written identically on every
+ * machine: numbers, text, time, {@code byte[]}, enums, records, and collections, maps and {@code Optional} of these. Other types are
+ * refused when the service is made.
  *
  * <p>Clients' arguments are bounded by {@code maxOperationBytes} and read strictly by their declared types, through the constructors
  * of records.
  */
-public final class ObjectService implements ReplicatedService {
-    private final CurrentCall call = new CurrentCall();
-    /** By the names of their interfaces. */
-    private final Map<String, HostedObject> objects = new TreeMap<>();
+public sealed class ObjectService extends MapService permits PredictingObjects {
+    private final HostedObjects objects;
 
-    private final Map<Long, Target> targets = new TreeMap<>();
-    /** When anything may have changed last. */
-    private SequenceNumber lastChanged = SequenceNumber.ZERO;
-
-    private boolean isSimulated;
-
-    private record Target(HostedObject object, Signature signature) {}
-
-    private ObjectService() {}
+    ObjectService(HostedObjects objects) {
+        this.objects = objects;
+    }
 
     /**
      * Replicates an object that needs nothing but its state.
@@ -73,12 +65,12 @@ public final class ObjectService implements ReplicatedService {
      * @throws UnfitException if it cannot be replicated; the message names each offending method and field
      */
     public static <T> ObjectService of(Class<T> type, Supplier<? extends T> object) {
-        return new ObjectService().and(type, object);
+        return new ObjectService(new HostedObjects()).and(type, object);
     }
 
     /** The same for an object that needs the agreed time, random numbers, or its caller: see {@link Agreed}. */
     public static <T> ObjectService of(Class<T> type, Function<? super Agreed, ? extends T> object) {
-        return new ObjectService().and(type, object);
+        return new ObjectService(new HostedObjects()).and(type, object);
     }
 
     /**
@@ -89,20 +81,25 @@ public final class ObjectService implements ReplicatedService {
      * }</pre>
      */
     public <T> ObjectService and(Class<T> type, Supplier<? extends T> object) {
-        HostedObject hosted = new HostedObject(type, object);
-        if (objects.putIfAbsent(hosted.name(), hosted) != null) {
-            throw new UnfitException("two interfaces are named " + hosted.name() + ": rename one");
-        }
-        for (Signature signature : hosted.signatures()) {
-            targets.put(signature.id(), new Target(hosted, signature));
-        }
+        objects.add(type, object);
         return this;
     }
 
     /** The same for an object that needs the {@link Agreed} values. */
     public <T> ObjectService and(Class<T> type, Function<? super Agreed, ? extends T> object) {
-        Supplier<T> objects = () -> object.apply(call);
-        return and(type, objects);
+        Supplier<T> made = () -> object.apply(objects.agreed());
+        return and(type, made);
+    }
+
+    /**
+     * Lets clients get {@linkplain Entries#prove proofs} of the entries of all stored collections. By default, none may. A proof also
+     * shows up to 4 KiB of neighbouring entries, perhaps of another collection, so allow it only to clients that may read everything.
+     *
+     * @param clients called on any thread; must not use the objects
+     */
+    public ObjectService provingTo(Predicate<ClientId> clients) {
+        objects.proveTo(clients);
+        return this;
     }
 
     /**
@@ -120,89 +117,77 @@ public final class ObjectService implements ReplicatedService {
      */
     public <P> ReplicatedService predicting(
             Class<P> type, Supplier<? extends P> predict, Predicate<? super P> accepts) {
-        return new PredictingObjects<>(this, type, predict, accepts);
+        return new PredictingObjects<>(objects, type, predict, accepts);
+    }
+
+    /** The methods and fields of this version, one in a line. Keep this text for {@link #requireCompatibleWith}. */
+    public String description() {
+        return objects.description().toString();
+    }
+
+    /**
+     * Checks that this version can read the stores of an earlier one, and serves its clients. Call it in a test, before you deploy.
+     * It compares names and types only: it cannot see that a constructor or a converter refuses a stored value.
+     *
+     * @param earlier the {@link #description} of that version
+     * @throws UnfitException if not; the message names each method and field in the way, and what to do
+     */
+    public void requireCompatibleWith(String earlier) {
+        objects.description().requireCompatibleWith(earlier);
     }
 
     @Override
-    public byte[] execute(Operation operation) throws Exception {
-        Target target = target(operation.bytes());
-        if (!target.signature().isReadOnly()) {
-            lastChanged = operation.sequenceNumber();
-        }
-        return call(target, operation, true);
-    }
-
-    @Override
-    public ReadResult read(Operation operation) throws Exception {
-        Target target = target(operation.bytes());
-        if (!target.signature().isReadOnly()) {
-            throw new UnsupportedOperationException(target.signature() + " is not @ReadOnly");
-        }
-        return ReadResult.of(call(target, operation, false), lastChanged);
-    }
-
-    private byte[] call(Target target, Operation operation, boolean isOrdered) throws Exception {
-        call.begin(operation, isOrdered);
+    public final byte[] execute(Operation operation) throws Exception {
         try {
-            return target.object().call(target.signature(), operation, isSimulated);
-        } finally {
-            call.end();
-        }
-    }
-
-    /** From now on a {@link ReadOnly} method that changes the state is an error, which stops the replica. */
-    void simulate() {
-        isSimulated = true;
-    }
-
-    /** A call of any method, as a client of a simulation makes it. */
-    byte[] sample(RandomGenerator random) {
-        List<Target> all = List.copyOf(targets.values());
-        Signature signature = all.get(random.nextInt(all.size())).signature();
-        return signature.call(signature.sample(random));
-    }
-
-    /** The method that an operation calls; empty if there is none. */
-    Optional<Signature> signature(Bytes operation) {
-        return Optional.ofNullable(targets.get(Signature.idOf(operation))).map(Target::signature);
-    }
-
-    private Target target(Bytes operation) throws OperationRefusedException {
-        Target target = targets.get(Signature.idOf(operation));
-        if (target == null) {
-            throw new OperationRefusedException("The replicas have no such method. They have "
-                    + String.join(", ", objects.keySet()) + ", perhaps in another version than this client");
-        }
-        return target;
-    }
-
-    @Override
-    public void snapshot(SnapshotWriter out) throws IOException {
-        out.writeLong(lastChanged.value());
-        out.writeInt(objects.size());
-        for (Map.Entry<String, HostedObject> object : objects.entrySet()) {
-            out.writeString(object.getKey());
-            object.getValue().write(out);
+            return super.execute(operation);
+        } catch (HostedObject.Declared e) {
+            return e.reply;
         }
     }
 
     @Override
-    public void restore(SnapshotReader in) throws IOException {
-        lastChanged = new SequenceNumber(in.readLong());
-        for (int left = in.readInt(); left > 0; left--) {
-            String name = in.readString();
-            HostedObject object = objects.get(name);
-            if (object == null) {
-                throw new IOException(
-                        "the stored state has an object " + name + ", which this service lacks: add it again");
-            }
-            object.read(in);
-        }
+    protected final byte[] execute(Operation operation, StateMap state) throws Exception {
+        return objects.execute(operation, state);
+    }
+
+    @Override
+    public final ReadResult read(Operation operation) throws Exception {
+        return objects.read(operation, state());
+    }
+
+    @Override
+    protected final boolean mayProve(ClientId client, ProofQuery query, StateMap state)
+            throws OperationRefusedException {
+        return objects.mayProve(client, query);
+    }
+
+    @Override
+    protected final boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
+        return objects.mayWatch(client, range, state);
+    }
+
+    @Override
+    protected final StateView freezeFields() throws IOException {
+        return objects.freeze();
+    }
+
+    @Override
+    protected final void restoreFields(SnapshotReader in) throws IOException {
+        objects.restore(in, state());
+    }
+
+    @Override
+    protected final boolean isMapInUse() {
+        return objects.isMapInUse();
+    }
+
+    final HostedObjects objects() {
+        return objects;
     }
 
     /** The objects' own string representations. */
     @Override
-    public String toString() {
+    public final String toString() {
         return objects.toString();
     }
 }

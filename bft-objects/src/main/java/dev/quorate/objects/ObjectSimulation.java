@@ -54,7 +54,7 @@ public final class ObjectSimulation {
      * @param services makes a new one each time, as {@link ObjectService} does
      */
     public static Simulation of(Supplier<? extends ReplicatedService> services) {
-        ObjectService objects = objectsOf(services.get());
+        HostedObjects objects = objectsOf(services.get());
         return of(services, objects, random -> Bytes.wrap(objects.sample(new Random(random.nextLong()))));
     }
 
@@ -84,41 +84,38 @@ public final class ObjectSimulation {
     }
 
     private static Simulation of(
-            Supplier<? extends ReplicatedService> services, ObjectService objects, OperationGenerator operations) {
+            Supplier<? extends ReplicatedService> services, HostedObjects objects, OperationGenerator operations) {
         Supplier<ReplicatedService> simulated = () -> {
             ReplicatedService service = services.get();
             objectsOf(service).simulate();
             return service;
         };
         return Simulation.of(simulated, operations)
-                .reads(operation -> objects.signature(operation)
-                        .filter(Signature::isReadOnly)
+                .reads(operation -> objects.call(operation)
+                        .filter(call -> call.signature().isReadOnly())
                         .isPresent())
                 .describedBy(new Calls(objects));
     }
 
-    private static ObjectService objectsOf(ReplicatedService service) {
-        if (service instanceof PredictingObjects<?> predicting) {
-            return predicting.objects();
-        } else if (service instanceof ObjectService objects) {
-            return objects;
+    private static HostedObjects objectsOf(ReplicatedService service) {
+        if (service instanceof ObjectService objects) {
+            return objects.objects();
         }
         throw new IllegalArgumentException("this simulates what ObjectService makes; Simulation takes other services");
     }
 
     /** Reports calls as they are written. */
-    private record Calls(ObjectService objects) implements ServiceWords {
+    private record Calls(HostedObjects objects) implements ServiceWords {
         @Override
         public String operation(Bytes operation) {
-            return objects.signature(operation)
-                    .map(signature -> signature.describe(operation))
-                    .orElseGet(operation::toString);
+            return objects.call(operation).map(Call::toString).orElseGet(operation::toString);
         }
 
         @Override
         public String result(Bytes operation, Bytes result) {
             try {
-                return String.valueOf(objects.signature(operation).orElseThrow().answer(result.toArray()));
+                return String.valueOf(
+                        objects.call(operation).orElseThrow().signature().answer(result.toArray()));
             } catch (Exception e) {
                 return e.toString(); // As the caller gets it.
             }

@@ -7,6 +7,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.Decoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,12 +71,16 @@ final class Runs<E> {
         out.writePart(part);
     }
 
-    void read(SnapshotReader in, Consumer<E> elements) throws IOException {
+    Codec<E> codec() {
+        return codec;
+    }
+
+    static <E> void read(SnapshotReader in, Decoder<E> decoder, Consumer<E> elements) throws IOException {
         for (byte[] run = in.readByteArray(); run.length > 0; run = in.readByteArray()) {
             CodedInputStream coded = CodedInputStream.newInstance(run);
             Codec.Source source = new Codec.Source(coded, false);
             while (!coded.isAtEnd()) {
-                elements.accept(codec.read(source));
+                elements.accept(decoder.read(source));
             }
         }
     }

@@ -2,10 +2,13 @@ package dev.quorate.objects;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import dev.quorate.crypto.Bytes;
+import dev.quorate.core.InvocationException;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,10 +16,10 @@ import java.io.UncheckedIOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,11 +30,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/**
- * A method of a replicated interface, and how a call of it travels: 8 bytes that name it, and the arguments. What names it is the
- * digest of {@link #toString}: its interface, name and types. A client with another version of any of them calls another method,
- * which the replicas do not have.
- */
+/** A method of a replicated interface: its types, and the client's side of a {@link Call}. */
 final class Signature {
     private final Method method;
     private final List<Codec<Object>> parameters = new ArrayList<>();
@@ -39,26 +38,27 @@ final class Signature {
     private final Optional<Codec<Object>> result;
 
     private final List<Thrown> exceptions;
-    private final String text;
+    private final String name;
+    private final String description;
     private final long id;
 
     private Signature(Class<?> type, Method method) {
         this.method = method;
-        StringJoiner words = new StringJoiner(", ", type.getSimpleName() + "." + method.getName() + "(", ")");
-        for (Type parameter : method.getGenericParameterTypes()) {
-            parameters.add(Codecs.of(parameter));
+        this.name = Names.of(type) + "." + Names.of(method);
+        StringJoiner words = new StringJoiner(", ", name + "(", ")");
+        for (Parameter parameter : method.getParameters()) {
+            parameters.add(Codecs.of(parameter.getParameterizedType(), parameter));
             words.add(parameters.get(parameters.size() - 1).shape());
         }
         Type returned = returned(method);
         this.result =
                 returned == void.class || returned == Void.class ? Optional.empty() : Optional.of(Codecs.of(returned));
         this.exceptions = Thrown.of(method.getExceptionTypes());
-        StringBuilder whole = new StringBuilder(words.toString());
-        result.ifPresent(codec -> whole.append(' ').append(codec.shape()));
+        this.description = words + result.map(codec -> " " + codec.shape()).orElse("");
+        StringBuilder whole = new StringBuilder(description);
         exceptions.forEach(each -> whole.append(" throws ").append(each.shape()));
-        this.text = whole.toString();
-        this.id = ByteBuffer.wrap(
-                        Digest.sha256(text.getBytes(StandardCharsets.UTF_8)).toArray())
+        this.id = ByteBuffer.wrap(Digest.sha256(whole.toString().getBytes(StandardCharsets.UTF_8))
+                        .toArray())
                 .getLong();
     }
 
@@ -116,6 +116,29 @@ final class Signature {
         return method;
     }
 
+    /** The stored names of its interface and itself, with a dot. */
+    String name() {
+        return name;
+    }
+
+    /** Its name, and the shapes of its parameters and its result. */
+    String description() {
+        return description;
+    }
+
+    List<Codec<Object>> parameters() {
+        return parameters;
+    }
+
+    Optional<Codec<Object>> result() {
+        return result;
+    }
+
+    List<Thrown> exceptions() {
+        return exceptions;
+    }
+
+    /** Names it in calls of the first format: a digest of its description and its exceptions. */
     long id() {
         return id;
     }
@@ -128,37 +151,23 @@ final class Signature {
 
     byte[] call(Object[] arguments) {
         return write(out -> {
-            out.writeFixed64NoTag(id);
-            for (int i = 0; i < parameters.size(); i++) {
-                parameters.get(i).write(arguments[i], out);
-            }
+            out.writeFixed64NoTag(Call.DESCRIBED);
+            out.writeStringNoTag(description);
+            writeArguments(arguments, out);
         });
     }
 
-    /** The id of the method that a client calls; 0 if that cannot be read. */
-    static long idOf(Bytes operation) {
-        return operation.length() < Long.BYTES
-                ? 0
-                : operation.unsafeBuffer().order(ByteOrder.LITTLE_ENDIAN).getLong();
+    byte[] firstFormat(Object[] arguments) {
+        return write(out -> {
+            out.writeFixed64NoTag(id);
+            writeArguments(arguments, out);
+        });
     }
 
-    /** Throws an {@link IllegalArgumentException} if these are not the bytes of a call, exactly as clients write them. */
-    Object[] arguments(Bytes operation) {
-        try {
-            CodedInputStream in = CodedInputStream.newInstance(operation.unsafeArray());
-            in.readFixed64();
-            Codec.Source source = new Codec.Source(in, true);
-            Object[] arguments = new Object[parameters.size()];
-            for (int i = 0; i < arguments.length; i++) {
-                arguments[i] = parameters.get(i).read(source);
-            }
-            if (Arrays.equals(call(arguments), operation.unsafeArray())) {
-                return arguments;
-            }
-        } catch (IOException | RuntimeException e) {
-            throw new IllegalArgumentException("these are not the arguments of " + text, e);
+    private void writeArguments(Object[] arguments, CodedOutputStream out) throws IOException {
+        for (int i = 0; i < parameters.size(); i++) {
+            parameters.get(i).write(arguments[i], out);
         }
-        throw new IllegalArgumentException("the arguments of " + text + " are written in another way");
     }
 
     /** Arguments for a simulation. */
@@ -166,61 +175,34 @@ final class Signature {
         return parameters.stream().map(parameter -> parameter.sample(random)).toArray();
     }
 
-    /** A call in the words of its user: {@code deposit(ann, 5)}. */
-    String describe(Bytes operation) {
-        try {
-            StringJoiner words = new StringJoiner(", ", method.getName() + "(", ")");
-            for (Object argument : arguments(operation)) {
-                words.add(String.valueOf(argument));
-            }
-            return words.toString();
-        } catch (IllegalArgumentException e) {
-            return method.getName() + "(" + e.getMessage() + ")";
-        }
-    }
-
-    // --- how it ends
-
-    /** The bytes of a result: 0 and the value, or the number of the exception and what it is made of. */
-    byte[] returned(Object value) {
-        return write(out -> {
-            out.writeUInt32NoTag(0);
-            if (result.isPresent()) {
-                result.get().write(value, out);
-            }
-        });
-    }
-
-    /** The bytes of an exception; empty if it is not declared. */
-    Optional<byte[]> thrown(Throwable exception) {
-        for (int i = 0; i < exceptions.size(); i++) {
-            Thrown each = exceptions.get(i);
-            int number = i + 1;
-            if (each.is(exception)) {
-                return Optional.of(write(out -> {
-                    out.writeUInt32NoTag(number);
-                    each.write(exception, out);
-                }));
-            }
-        }
-        return Optional.empty();
-    }
-
     /** What the caller gets: the result, null if there is none, or the exception that the object threw. */
     Object answer(byte[] bytes) throws Exception {
         Codec.Source in = new Codec.Source(CodedInputStream.newInstance(bytes), false);
-        int number = in.in().readUInt32();
-        if (number > 0) {
-            throw exceptions.get(number - 1).read(in);
+        boolean isThrown = in.in().readBool();
+        String shape = in.in().readString();
+        if (isThrown) {
+            throw declared(shape).read(in);
+        } else if (result.isEmpty()) {
+            return null;
         }
-        return result.isPresent() ? result.get().read(in) : null;
+        return (shape.isEmpty() ? result.get() : Evolution.LENIENT.decoder(Shape.parse(shape), result.get())).read(in);
     }
 
-    private interface Writer {
+    /** An exception that only a later version declares is a refusal, because the call has changed nothing. */
+    private Thrown declared(String shape) {
+        return exceptions.stream()
+                .filter(each -> each.shape().equals(shape))
+                .findFirst()
+                .orElseThrow(() -> InvocationException.refused(
+                        (name + " threw " + shape + ", which this client's version does not declare")
+                                .getBytes(StandardCharsets.UTF_8)));
+    }
+
+    interface Writer {
         void write(CodedOutputStream out) throws IOException;
     }
 
-    private static byte[] write(Writer writer) {
+    static byte[] write(Writer writer) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
         try {
@@ -232,9 +214,8 @@ final class Signature {
         return bytes.toByteArray();
     }
 
-    /** Its interface, name and types. */
     @Override
     public String toString() {
-        return text;
+        return description;
     }
 }

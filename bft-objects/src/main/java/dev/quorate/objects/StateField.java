@@ -5,6 +5,10 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Container;
+import dev.quorate.objects.codec.Decoder;
+import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.codec.Shape;
 import java.io.IOException;
 import java.lang.reflect.Field;
 
@@ -18,7 +22,16 @@ interface StateField {
 
     void write(Object object, SnapshotWriter out) throws IOException;
 
-    void read(Object object, SnapshotReader in) throws IOException;
+    /** The type with the constants of its enums, for descriptions. */
+    Shape fullShape();
+
+    /** Gives the field of an object what was written. */
+    interface Reader {
+        void read(Object object, SnapshotReader in) throws IOException;
+    }
+
+    /** Reads what a version with this shape wrote. Throws an {@code UnfitException} if this version cannot. */
+    Reader reader(Shape written);
 
     /** What the field holds. */
     static Object get(Field field, Object object) {
@@ -33,7 +46,7 @@ interface StateField {
     record OfValue(Field field, Codec<Object> codec) implements StateField {
         @Override
         public String name() {
-            return field.getName();
+            return Names.of(field);
         }
 
         @Override
@@ -47,10 +60,20 @@ interface StateField {
         }
 
         @Override
-        public void read(Object object, SnapshotReader in) throws IOException {
+        public Shape fullShape() {
+            return Shape.of(codec);
+        }
+
+        @Override
+        public Reader reader(Shape written) {
+            Decoder<Object> decoder = Evolution.STRICT.decoder(written, codec);
+            return (object, in) -> read(object, decoder, in);
+        }
+
+        private void read(Object object, Decoder<Object> decoder, SnapshotReader in) throws IOException {
             Codec.Source source = new Codec.Source(CodedInputStream.newInstance(in.readByteArray()), false);
             try {
-                field.set(object, codec.read(source));
+                field.set(object, decoder.read(source));
             } catch (IllegalAccessException e) {
                 throw new IllegalStateException(field + " was opened", e);
             }
@@ -61,7 +84,7 @@ interface StateField {
     record OfContainer<C, E>(Field field, String shape, Container<C, E> container, Runs<E> runs) implements StateField {
         @Override
         public String name() {
-            return field.getName();
+            return Names.of(field);
         }
 
         @Override
@@ -70,10 +93,18 @@ interface StateField {
         }
 
         @Override
-        public void read(Object object, SnapshotReader in) throws IOException {
-            C filled = of(object);
-            container.clear(filled);
-            runs.read(in, element -> container.add(filled, element));
+        public Shape fullShape() {
+            return Shape.ofContainer(field.getType().getSimpleName(), runs.codec());
+        }
+
+        @Override
+        public Reader reader(Shape written) {
+            Decoder<E> elements = Evolution.STRICT.elements(written, runs.codec());
+            return (object, in) -> {
+                C filled = of(object);
+                container.clear(filled);
+                Runs.read(in, elements, element -> container.add(filled, element));
+            };
         }
 
         @SuppressWarnings("unchecked") // It was made for the type of the field.

@@ -7,6 +7,8 @@ import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Container;
 import dev.quorate.objects.codec.Container.Order;
+import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -24,7 +26,7 @@ import java.util.TreeMap;
  * value which never changes.
  */
 final class StateFields {
-    private final String owner;
+    private final Class<?> owner;
     private final SortedMap<String, StateField> fields = new TreeMap<>();
 
     /**
@@ -34,7 +36,7 @@ final class StateFields {
      * @throws UnfitException if there is one that cannot be part of a replicated state; names all of them
      */
     StateFields(Object example) {
-        this.owner = example.getClass().getSimpleName();
+        this.owner = example.getClass();
         List<String> mistakes = new ArrayList<>();
         for (Class<?> type = example.getClass(); type != Object.class; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
@@ -52,7 +54,7 @@ final class StateFields {
 
     private void add(StateField field) {
         if (fields.putIfAbsent(field.name(), field) != null) {
-            throw new UnfitException("a superclass has a field with the same name: rename one");
+            throw new UnfitException("another field is known as " + field.name() + ": rename one");
         }
     }
 
@@ -64,7 +66,7 @@ final class StateFields {
             }
             throw new UnfitException(
                     "static, so it is shared by all objects and in no snapshot: make it final, or not static");
-        } else if (Modifier.isTransient(modifiers) || field.getType() == Agreed.class) {
+        } else if (Modifier.isTransient(modifiers) || field.getType() == Agreed.class || StoredFields.isStored(field)) {
             return Optional.empty();
         } else if (field.isSynthetic()) {
             throw new UnfitException("its class captures its enclosing scope: make it a static or top-level class");
@@ -90,7 +92,7 @@ final class StateFields {
 
     private static Codec<Object> codec(Field field) {
         try {
-            return Codecs.of(field.getGenericType());
+            return Codecs.of(field.getGenericType(), field);
         } catch (UnfitException e) {
             throw new UnfitException(e.getMessage() + "; or make it transient if it is not part of the state");
         }
@@ -103,7 +105,7 @@ final class StateFields {
             throw new UnfitException("a " + value.getClass().getSimpleName()
                     + ", whose order may differ from machine to machine: use one with Tree or Linked in its name");
         }
-        Codec<Object> elements = Codecs.ofElements(field.getGenericType());
+        Codec<Object> elements = Codecs.ofElements(field);
         if (isFixed(value) && elements.isConstant()) {
             return Optional.empty();
         }
@@ -149,14 +151,36 @@ final class StateFields {
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readString();
             String shape = in.readString();
-            StateField field = fields.get(name);
-            if (field == null || !field.shape().equals(shape)) {
-                throw new IOException("the stored state has a field " + owner + "." + name + " of type " + shape
-                        + ", and this"
-                        + " version of the class " + (field == null ? "has none" : "has one of type " + field.shape())
-                        + ": keep it as it was, and add another one");
+            try {
+                reader(name, Shape.parse(shape)).read(object, in);
+            } catch (UnfitException e) {
+                throw new IOException("this version cannot read the stored field " + owner.getSimpleName() + "." + name
+                        + ": " + e.getMessage());
             }
-            field.read(object, in);
         }
+    }
+
+    /** Reads a field of another version. Throws an {@link UnfitException} if this one cannot. */
+    StateField.Reader reader(String name, Shape written) {
+        if (fields.containsKey(name)) {
+            return fields.get(name).reader(written);
+        } else if (!Names.isDropped(owner, name)) {
+            throw new UnfitException("this version has no such plain field: rename it with @KnownAs, or name it in"
+                    + " @Dropped. To move it to a stored collection, keep it until a method has moved its entries");
+        }
+        boolean isInRuns =
+                written.kind() == Shape.Kind.GENERIC && !written.name().equals("Optional");
+        return (object, in) -> {
+            while (in.readByteArray().length > 0 && isInRuns) {
+                // Discarded.
+            }
+        };
+    }
+
+    /** The name and the type of each field. */
+    List<String> declarations() {
+        return fields.values().stream()
+                .map(field -> field.name() + " " + field.fullShape())
+                .toList();
     }
 }

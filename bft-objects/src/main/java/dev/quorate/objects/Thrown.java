@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -121,7 +122,7 @@ final class Thrown {
     }
 
     String shape() {
-        StringBuilder text = new StringBuilder(type.getSimpleName()).append(hasMessage ? "(message" : "(");
+        StringBuilder text = new StringBuilder(Names.of(type)).append(hasMessage ? "(message" : "(");
         codecs.forEach(codec -> text.append(", ").append(codec.shape()));
         return text.append(')').toString();
     }

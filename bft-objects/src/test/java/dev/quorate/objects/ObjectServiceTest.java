@@ -116,7 +116,7 @@ class ObjectServiceTest {
     /** An older version of the interface. */
     static final class Other {
         interface Accounts {
-            long deposit(String account, int euros);
+            long deposit(String account, String euros);
         }
     }
 
@@ -124,10 +124,10 @@ class ObjectServiceTest {
     void aClientWithAnotherVersionIsRefused() {
         Other.Accounts other = cluster.proxy(Other.Accounts.class);
 
-        assertThatThrownBy(() -> other.deposit("ann", 1))
+        assertThatThrownBy(() -> other.deposit("ann", "1"))
                 .isInstanceOfSatisfying(
                         InvocationException.class, e -> assertThat(e.reason()).isEqualTo(Reason.REFUSED))
-                .hasMessageContaining("another version");
+                .hasMessageContaining("parameter 2: it was String, and is long now");
     }
 
     /** Whatever clients send is answered, and changes nothing. */

@@ -61,7 +61,7 @@ class RunsTest {
             NavigableSet<String> elements = elements(count);
             byte[] bytes = write(new Runs<>(CODEC), elements).bytes.toByteArray();
             List<String> read = new ArrayList<>();
-            new Runs<>(CODEC).read(new SnapshotReader(new ByteArrayInputStream(bytes)), read::add);
+            Runs.read(new SnapshotReader(new ByteArrayInputStream(bytes)), CODEC, read::add);
             assertThat(read).containsExactlyElementsOf(elements);
         }
     }

@@ -14,12 +14,9 @@ import java.util.random.RandomGenerator;
  *
  * @param <T> the type
  */
-public interface Codec<T> {
+public interface Codec<T> extends Decoder<T> {
     /** Writes a value. Throws an {@link IllegalStateException} for one that could not be read back unchanged. */
     void write(T value, CodedOutputStream out) throws IOException;
-
-    /** Reads a value. Takes no more memory than a small multiple of what is left to read. */
-    T read(Source in) throws IOException;
 
     /** The type in words. Two types with the same shape have the same bytes. */
     String shape();

@@ -2,12 +2,16 @@ package dev.quorate.objects.codec;
 
 import dev.quorate.objects.codec.Container.OfCollection;
 import dev.quorate.objects.codec.Container.OfMap;
+import dev.quorate.objects.evolution.ConvertedBy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -37,8 +41,12 @@ public final class Codecs {
     /** The records and interfaces around: none may contain itself. */
     private final List<Class<?>> around;
 
-    private Codecs(List<Class<?>> around) {
+    /** Whether containers are read as unmodifiable ones. */
+    private final boolean isFrozen;
+
+    private Codecs(List<Class<?>> around, boolean isFrozen) {
         this.around = around;
+        this.isFrozen = isFrozen;
     }
 
     /**
@@ -49,7 +57,7 @@ public final class Codecs {
      *     and what to use instead
      */
     public static Codec<Object> of(Type type) {
-        return new Codecs(List.of()).codec(type);
+        return new Codecs(List.of(), false).codec(type);
     }
 
     /** The same for a class. */
@@ -57,16 +65,31 @@ public final class Codecs {
         return cast(of((Type) type));
     }
 
-    /** The codec for the elements of a container of this declared type. */
-    public static Codec<Object> ofElements(Type type) {
-        Codecs codecs = new Codecs(List.of());
-        if (!(type instanceof ParameterizedType generic)) {
+    /** The same for a field or a parameter, which may name converters. */
+    public static Codec<Object> of(Type type, AnnotatedElement declaration) {
+        return new Codecs(List.of(), false).codec(type, declaration);
+    }
+
+    /** The same for the values of a stored collection, which are read as immutable ones. */
+    public static Codec<Object> ofImmutable(Type type, AnnotatedElement declaration) {
+        return new Codecs(List.of(), true).codec(type, declaration);
+    }
+
+    /** The codec for the elements of the container in a field. */
+    public static Codec<Object> ofElements(Field field) {
+        Codecs codecs = new Codecs(List.of(), false);
+        Type[] arguments = typeArguments(field);
+        return arguments.length == 1
+                ? codecs.codec(arguments[0], field)
+                : cast(new EntryCodec<>(codecs.key(arguments[0]), codecs.codec(arguments[1], field)));
+    }
+
+    /** Those of a field's declared type. */
+    public static Type[] typeArguments(Field field) {
+        if (!(field.getGenericType() instanceof ParameterizedType generic)) {
             throw new UnfitException("it is a raw type: declare it with its type arguments");
         }
-        Type[] arguments = generic.getActualTypeArguments();
-        return arguments.length == 1
-                ? codecs.codec(arguments[0])
-                : cast(new EntryCodec<>(codecs.key(arguments[0]), codecs.codec(arguments[1])));
+        return generic.getActualTypeArguments();
     }
 
     @SuppressWarnings("unchecked") // The codec was made for that type.
@@ -74,9 +97,27 @@ public final class Codecs {
         return (Codec<T>) codec;
     }
 
+    private Codec<Object> codec(Type type, AnnotatedElement declaration) {
+        return converting(codec(type), type, declaration);
+    }
+
+    private Codec<Object> converting(Codec<Object> codec, Type type, AnnotatedElement declaration) {
+        ConvertedBy converted = declaration.getDeclaredAnnotation(ConvertedBy.class);
+        if (converted == null) {
+            return codec;
+        }
+        // The earlier type of a record cannot contain the present one.
+        Codecs earlier = declaration instanceof Class<?> own ? inside(own) : this;
+        return new Converting(
+                codec,
+                Arrays.stream(converted.value())
+                        .map(each -> Converting.Converter.of(each, type, earlier::codec))
+                        .toList());
+    }
+
     private Codec<Object> codec(Type type) {
         if (type instanceof Class<?> simple) {
-            return of(simple, new Type[0]);
+            return converting(of(simple, new Type[0]), simple, simple);
         } else if (type instanceof ParameterizedType generic) {
             return of((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
         } else if (type instanceof TypeVariable<?> variable && variables.containsKey(variable)) {
@@ -90,7 +131,7 @@ public final class Codecs {
         if (scalar != null) {
             return cast(scalar);
         } else if (type.isEnum()) {
-            return nullable(enumeration(type));
+            return nullable(new EnumCodec(type));
         } else if (type.isRecord()) {
             return nullable(record(type, arguments));
         } else if (type.isSealed() && type.isInterface()) {
@@ -98,11 +139,11 @@ public final class Codecs {
         } else if (type.getTypeParameters().length != arguments.length) {
             throw new UnfitException(type.getSimpleName() + " is a raw type: declare it with its type arguments");
         } else if (type == Optional.class) {
-            return nullable(optional(codec(arguments[0])));
+            return nullable(new OptionalCodec(codec(arguments[0])));
         } else if (Collection.class.isAssignableFrom(type) && arguments.length == 1) {
-            return nullable(collection(type, arguments));
+            return container(type, collection(type, arguments));
         } else if (Map.class.isAssignableFrom(type)) {
-            return nullable(map(type, arguments));
+            return container(type, map(type, arguments));
         }
         throw new UnfitException(type.getSimpleName() + " " + Hints.instead(type));
     }
@@ -111,34 +152,14 @@ public final class Codecs {
         return cast(new Nullable<>(codec));
     }
 
-    private static Codec<?> enumeration(Class<?> type) {
-        Map<String, Enum<?>> constants = new LinkedHashMap<>();
-        for (Object constant : type.getEnumConstants()) {
-            constants.put(((Enum<?>) constant).name(), (Enum<?>) constant);
+    private Codec<Object> container(Class<?> type, Codec<?> codec) {
+        if (!isFrozen) {
+            return nullable(codec);
+        } else if (!Frozen.TYPES.contains(type)) {
+            throw new UnfitException(type.getSimpleName()
+                    + " can be changed, and stored values are immutable: use List, Set, SortedSet, Map or SortedMap");
         }
-        return new Basic<Enum<?>>(
-                type.getSimpleName(),
-                true,
-                (value, out) -> out.writeStringNoTag(value.name()),
-                in -> constant(type, constants, in.in().readString()),
-                random -> List.copyOf(constants.values()).get(random.nextInt(constants.size())));
-    }
-
-    private static Enum<?> constant(Class<?> type, Map<String, Enum<?>> constants, String name) {
-        Enum<?> constant = constants.get(name);
-        if (constant == null) {
-            throw new IllegalArgumentException(type.getSimpleName() + " has no constant " + name);
-        }
-        return constant;
-    }
-
-    private static Codec<Optional<Object>> optional(Codec<Object> codec) {
-        return new Basic<>(
-                "Optional<" + codec.shape() + ">",
-                codec.isConstant(),
-                (value, out) -> codec.write(value.orElse(null), out),
-                in -> Optional.ofNullable(codec.read(in)),
-                random -> random.nextBoolean() ? Optional.of(codec.sample(random)) : Optional.empty());
+        return new Frozen(nullable(codec));
     }
 
     private Codecs inside(Class<?> type) {
@@ -147,7 +168,7 @@ public final class Codecs {
         }
         List<Class<?>> outer = new ArrayList<>(around);
         outer.add(type);
-        return new Codecs(outer);
+        return new Codecs(outer, isFrozen);
     }
 
     private Codec<?> record(Class<?> type, Type[] arguments) {
@@ -160,7 +181,7 @@ public final class Codecs {
         List<Codec<Object>> components = new ArrayList<>();
         for (RecordComponent component : type.getRecordComponents()) {
             try {
-                components.add(inner.codec(component.getGenericType()));
+                components.add(inner.codec(component.getGenericType(), component));
             } catch (UnfitException e) {
                 throw new UnfitException(type.getSimpleName() + "." + component.getName() + ": " + e.getMessage());
             }
@@ -176,7 +197,7 @@ public final class Codecs {
         Codecs inner = inside(type);
         List<Class<?>> permitted = List.of(type.getPermittedSubclasses());
         return new SealedCodec<>(
-                type.getSimpleName(),
+                Names.of(type),
                 permitted,
                 permitted.stream().map(each -> inner.codec(each)).toList());
     }

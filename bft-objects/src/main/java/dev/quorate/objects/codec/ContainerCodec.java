@@ -65,11 +65,23 @@ final class ContainerCodec<C, E> implements Codec<C> {
         }
     }
 
+    String name() {
+        return name;
+    }
+
+    Codec<E> element() {
+        return element;
+    }
+
     @Override
     public C read(Source in) throws IOException {
+        return read(in, element);
+    }
+
+    C read(Source in, Decoder<E> elements) throws IOException {
         C value = in.in().readBool() ? sorted.get() : listed.get();
         for (int left = in.in().readUInt32(); left > 0; left--) {
-            container.add(value, element.read(in)); // Each takes at least a byte of what there is.
+            container.add(value, elements.read(in)); // Each takes at least a byte of what there is.
         }
         return value;
     }

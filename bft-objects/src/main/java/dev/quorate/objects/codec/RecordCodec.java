@@ -16,6 +16,7 @@ final class RecordCodec<T> implements Codec<T> {
     private final Class<T> type;
     private final Constructor<T> constructor;
     private final List<Method> accessors = new ArrayList<>();
+    private final List<String> names = new ArrayList<>();
     private final List<Codec<Object>> components;
     private final String shape;
 
@@ -23,11 +24,16 @@ final class RecordCodec<T> implements Codec<T> {
     RecordCodec(Class<T> type, List<Codec<Object>> components) {
         this.type = type;
         this.components = List.copyOf(components);
-        StringJoiner words = new StringJoiner(", ", type.getSimpleName() + "(", ")");
+        StringJoiner words = new StringJoiner(", ", Names.of(type) + "(", ")");
         List<Class<?>> parameters = new ArrayList<>();
         for (RecordComponent component : type.getRecordComponents()) {
+            if (names.contains(Names.of(component))) {
+                throw new UnfitException("two components of " + type.getSimpleName() + " are known as "
+                        + Names.of(component) + ": rename one");
+            }
+            names.add(Names.of(component));
             words.add(
-                    component.getName() + " " + components.get(accessors.size()).shape());
+                    Names.of(component) + " " + components.get(accessors.size()).shape());
             accessors.add(Access.open(component.getAccessor()));
             parameters.add(component.getType());
         }
@@ -37,6 +43,23 @@ final class RecordCodec<T> implements Codec<T> {
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException("every record has a canonical constructor", e);
         }
+    }
+
+    Class<T> type() {
+        return type;
+    }
+
+    /** The stored names of the components. */
+    List<String> names() {
+        return names;
+    }
+
+    List<Codec<Object>> components() {
+        return components;
+    }
+
+    Object[] valuesOf(Object record) {
+        return accessors.stream().map(accessor -> component(record, accessor)).toArray();
     }
 
     @Override
@@ -63,11 +86,16 @@ final class RecordCodec<T> implements Codec<T> {
         return create(values);
     }
 
-    private T create(Object[] values) {
+    T create(Object[] values) {
+        return create(constructor, values);
+    }
+
+    static <T> T create(Constructor<T> constructor, Object[] values) {
         try {
             return constructor.newInstance(values);
         } catch (InvocationTargetException e) {
-            throw new IllegalArgumentException(type.getSimpleName() + " refuses its components", e.getCause());
+            throw new IllegalArgumentException(
+                    constructor.getDeclaringClass().getSimpleName() + " refuses its components", e.getCause());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(constructor + " failed", e);
         }

@@ -26,7 +26,7 @@ final class Scalars {
     private static final List<String> WORDS = List.of("a", "b", "c");
     private static final long SAMPLE_SECONDS = 1_800_000_000;
 
-    /** Looked up only, never iterated over. */
+    /** Only searched, so its order does not matter. */
     private static final Map<Class<?>, Codec<?>> ALL = new HashMap<>();
 
     static {
@@ -130,6 +130,14 @@ final class Scalars {
     /** The codec of one of these types; null for any other. */
     static Codec<?> of(Class<?> type) {
         return ALL.get(type);
+    }
+
+    /** The codec with this shape; null if none of these types has it. */
+    static Codec<?> named(String shape) {
+        return ALL.values().stream()
+                .filter(codec -> codec.shape().equals(shape))
+                .findAny()
+                .orElse(null);
     }
 
     private static <T> void add(

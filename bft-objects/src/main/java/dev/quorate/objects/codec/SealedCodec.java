@@ -18,6 +18,14 @@ final class SealedCodec<T> implements Codec<T> {
         this.codecs = List.copyOf(codecs);
     }
 
+    String name() {
+        return name;
+    }
+
+    List<Codec<Object>> codecs() {
+        return codecs;
+    }
+
     @Override
     public void write(T value, CodedOutputStream out) throws IOException {
         int i = 0;

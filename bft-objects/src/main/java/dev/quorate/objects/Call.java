@@ -1,0 +1,76 @@
+package dev.quorate.objects;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/**
+ * A call that a replica has received, and how its client wants the reply.
+ *
+ * <p>A call is {@link #DESCRIBED}, the {@linkplain Signature#description description} of the client's method, and the arguments.
+ * Its reply is whether the method threw, a shape, and the value. The shape is empty for a result that is as the client described it.
+ *
+ * <p>Calls of the first format stay valid, because stored logs contain them. They begin with the method's {@linkplain Signature#id
+ * id}. Their reply is 0 and the result, or the number of the exception and its parts.
+ */
+final class Call {
+    /** Stands where the first format has the id. */
+    static final long DESCRIBED = 0x4c4c414354524f51L;
+
+    private final Signature signature;
+    private final Object[] arguments;
+    /** The shape to send with a result; empty in the first format. */
+    private final Optional<String> resultShape;
+
+    Call(Signature signature, Object[] arguments, Optional<String> resultShape) {
+        this.signature = signature;
+        this.arguments = arguments;
+        this.resultShape = resultShape;
+    }
+
+    Signature signature() {
+        return signature;
+    }
+
+    Object[] arguments() {
+        return arguments;
+    }
+
+    /** The reply if the method has returned. */
+    byte[] returned(Object value) {
+        return Signature.write(out -> {
+            out.writeUInt32NoTag(0);
+            if (resultShape.isPresent()) {
+                out.writeStringNoTag(resultShape.get());
+            }
+            if (signature.result().isPresent()) {
+                signature.result().get().write(value, out);
+            }
+        });
+    }
+
+    /** The reply if the method has thrown; empty if the exception is not declared. */
+    Optional<byte[]> thrown(Throwable exception) {
+        List<Thrown> declared = signature.exceptions();
+        return declared.stream()
+                .filter(each -> each.is(exception))
+                .findFirst()
+                .map(thrown -> Signature.write(out -> {
+                    out.writeUInt32NoTag(resultShape.isPresent() ? 1 : declared.indexOf(thrown) + 1);
+                    if (resultShape.isPresent()) {
+                        out.writeStringNoTag(thrown.shape());
+                    }
+                    thrown.write(exception, out);
+                }));
+    }
+
+    /** In the words of its user: {@code deposit(ann, 5)}. */
+    @Override
+    public String toString() {
+        StringJoiner words = new StringJoiner(", ", signature.method().getName() + "(", ")");
+        for (Object argument : arguments) {
+            words.add(String.valueOf(argument));
+        }
+        return words.toString();
+    }
+}

@@ -1,0 +1,16 @@
+package dev.quorate.objects;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What every service of objects answers beside its own methods. */
+interface Declarations {
+    /** The declaration that a {@link Layout} stored under a version's id; empty if there is none. */
+    @ReadOnly
+    Optional<String> quorateDeclaration(byte[] version);
+
+    /** The same for clients. */
+    interface Later {
+        CompletableFuture<Optional<String>> quorateDeclaration(byte[] version);
+    }
+}

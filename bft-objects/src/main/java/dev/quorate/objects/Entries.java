@@ -1,0 +1,117 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ProvenEntries;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.evolution.KnownAs;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A client's view of a stored collection, to watch its entries and to prove them. Immutable and thread-safe, so it fits a constant
+ * in the interface:
+ *
+ * <pre>{@code
+ * Entries<String, Long> BALANCES = Entries.ofMap(Accounts.class, "balances", String.class, Long.class);
+ * }</pre>
+ *
+ * <p>A field is named as it is stored: by its {@link KnownAs}, if it has one. Values of other versions are read as results are.
+ */
+public final class Entries<K, V> {
+    private final Layout<K, V> layout;
+
+    private Entries(Class<?> object, String field, Class<?> kind, Type key, Type value) {
+        this.layout = new Layout<>(
+                Names.of(object) + "." + field, kind, Codecs.of(key), Codecs.ofImmutable(value, Object.class));
+    }
+
+    /** The entries of a {@link StoredMap}. */
+    public static <K, V> Entries<K, V> ofMap(Class<?> object, String field, Class<K> key, Class<V> value) {
+        return new Entries<>(object, field, StoredMap.class, key, value);
+    }
+
+    /** The elements of a {@link StoredSet}, each with the value {@code true}. */
+    public static <E> Entries<E, Boolean> ofSet(Class<?> object, String field, Class<E> element) {
+        return new Entries<>(object, field, StoredSet.class, element, Boolean.class);
+    }
+
+    /** The elements of a {@link StoredQueue}, by their numbers. */
+    public static <E> Entries<Long, E> ofQueue(Class<?> object, String field, Class<E> element) {
+        return new Entries<>(object, field, StoredQueue.class, Long.class, element);
+    }
+
+    /** A {@link StoredValue}, under the key {@link StoredValue#KEY}. */
+    public static <V> Entries<Long, V> ofValue(Class<?> object, String field, Class<V> value) {
+        return new Entries<>(object, field, StoredValue.class, Long.class, value);
+    }
+
+    /**
+     * Begins to watch keys, if the collection's {@link WatchRule} allows it. The watch sees every call that is made after this method
+     * has returned. So first watch, and then read what is there.
+     *
+     * @throws InvocationException if it is refused, or the cluster does not answer
+     */
+    public Watch<K, V> watch(BftClient client, Span<K> span) throws InterruptedException {
+        return watch(client, span, Watch.await(client.watch(range(span))).position());
+    }
+
+    /** Resumes a watch at its {@link Watch#position}, perhaps in another process. Returns at once. */
+    public Watch<K, V> watch(BftClient client, Span<K> span, SequenceNumber after) {
+        return new Watch<>(client, new Values<>(layout), range(span), after);
+    }
+
+    private KeyRange range(Span<K> span) {
+        return new KeyRange(layout.start(span), Optional.of(layout.end(span)));
+    }
+
+    /**
+     * Gets a proof of what these keys hold, if the service {@linkplain ObjectService#provingTo allows it}. It covers every call that
+     * has completed. The future fails as that of {@link BftClient#prove(ProofQuery)} does.
+     */
+    public CompletableFuture<EntryProof> prove(BftClient client, Span<K> span) {
+        ProofQuery query = ProofQuery.range(layout.start(span), Optional.of(layout.end(span)));
+        return client.prove(query).thenCompose(proof -> {
+            try {
+                List<Bytes> values = proof.check(client.cluster()).entries().stream()
+                        .map(StateMap.Entry::value)
+                        .toList();
+                return new Values<>(layout)
+                        .fetch(client, values)
+                        .thenApply(declarations -> new EntryProof(declarations, proof));
+            } catch (InvalidProofException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        });
+    }
+
+    /**
+     * Checks a proof without any connection, and returns what it proves.
+     *
+     * @throws InvalidProofException if it is forged, of another cluster, or of another collection
+     */
+    public ProvenValues<K, V> check(EntryProof proof, ClusterConfig cluster) throws InvalidProofException {
+        ProvenEntries proven = proof.check(cluster);
+        if (!layout.holds(proven.query().from(), proven.query().to())) {
+            throw new InvalidProofException(RejectionReason.MALFORMED, "the proof is not of " + layout.name());
+        }
+        Values<K, V> values = new Values<>(layout);
+        proof.declarations().forEach(values::learn);
+        return new ProvenValues<>(values, proven);
+    }
+
+    @Override
+    public String toString() {
+        return layout.declaration();
+    }
+}

@@ -1,0 +1,97 @@
+package dev.quorate.objects;
+
+import com.google.protobuf.CodedInputStream;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.ProvenEntries;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.StateProof;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * A proof of entries of a stored collection, which anybody who has the cluster's configuration can {@linkplain Entries#check check}.
+ * It is a {@link StateProof} with the declarations of the versions that wrote its values. Immutable.
+ */
+public final class EntryProof {
+    /** The longest encoding. */
+    public static final int MAX_BYTES = 2 * StateProof.MAX_BYTES;
+
+    private static final byte[] MAGIC = "QUORATE ENTRIES 1\n".getBytes(StandardCharsets.US_ASCII);
+
+    private final SortedSet<String> declarations;
+    private final StateProof proof;
+
+    EntryProof(SortedSet<String> declarations, StateProof proof) {
+        this.declarations = declarations;
+        this.proof = proof;
+    }
+
+    /** The bytes to store or to hand on. */
+    public byte[] encode() {
+        return Signature.write(out -> {
+            out.writeRawBytes(MAGIC);
+            out.writeByteArrayNoTag(proof.encode().unsafeArray());
+            for (String declaration : declarations) {
+                out.writeStringNoTag(declaration);
+            }
+        });
+    }
+
+    /** Reads what {@link #encode} gave. The bytes may be hostile, and nothing is believed before it is checked. */
+    public static EntryProof decode(byte[] bytes) throws InvalidProofException {
+        if (bytes.length > MAX_BYTES) {
+            throw new InvalidProofException(
+                    RejectionReason.OVERSIZE,
+                    "the proof has " + bytes.length + " bytes, but at most " + MAX_BYTES + " are allowed");
+        }
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(bytes);
+            if (!Arrays.equals(in.readRawBytes(MAGIC.length), MAGIC)) {
+                throw new IOException("another kind of file");
+            }
+            StateProof proof = StateProof.decode(Bytes.wrap(in.readByteArray()));
+            SortedSet<String> declarations = new TreeSet<>();
+            while (!in.isAtEnd()) {
+                declarations.add(in.readString());
+            }
+            EntryProof decoded = new EntryProof(declarations, proof);
+            if (!Arrays.equals(decoded.encode(), bytes)) {
+                throw new IOException("written in another way");
+            }
+            return decoded;
+        } catch (IOException e) {
+            throw new InvalidProofException(
+                    RejectionReason.MALFORMED,
+                    "the proof is cut, changed or of another kind: copy it again, as a binary file");
+        }
+    }
+
+    SortedSet<String> declarations() {
+        return declarations;
+    }
+
+    /** Verifies the entries, and that the declarations are exactly theirs. */
+    ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
+        ProvenEntries proven = proof.check(cluster);
+        Set<Bytes> versions = new TreeSet<>();
+        for (StateMap.Entry entry : proven.entries()) {
+            if (entry.value().length() < Layout.VERSION_BYTES) {
+                throw new InvalidProofException(RejectionReason.MALFORMED, "the proof is not of a stored collection");
+            }
+            versions.add(Layout.versionOf(entry.value()));
+        }
+        if (!versions.equals(
+                new TreeSet<>(declarations.stream().map(Layout::versionOf).toList()))) {
+            throw new InvalidProofException(
+                    RejectionReason.WRONG_DIGEST, "the proof's declarations are not those of its values");
+        }
+        return proven;
+    }
+}

@@ -1,0 +1,235 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.StateView;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.codec.UnfitException;
+import java.io.IOException;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** The objects of an {@link ObjectService}: hands each call to its object, and writes and restores their plain fields. */
+final class HostedObjects {
+    /** Listed like an object in the snapshot of a service that has written to its map. */
+    private static final String MAP_IN_USE = "(stored collections)";
+
+    private final CurrentCall current = new CurrentCall();
+    private final Tables tables = new Tables();
+    private final Methods methods = new Methods();
+    /** By the stored names of their interfaces. */
+    private final SortedMap<String, HostedObject> objects = new TreeMap<>();
+    /** Looked up only. */
+    private final Map<Signature, HostedObject> targets = new IdentityHashMap<>();
+
+    private volatile Predicate<ClientId> provers = client -> false;
+    /** When anything may have changed last. */
+    private SequenceNumber lastChanged = SequenceNumber.ZERO;
+
+    private boolean isMapInUse;
+    private boolean isSimulated;
+
+    /** Answers {@link Declarations}. */
+    private static final class Catalogue implements Declarations {
+        private final transient Tables tables;
+
+        private Catalogue(Tables tables) {
+            this.tables = tables;
+        }
+
+        @Override
+        public Optional<String> quorateDeclaration(byte[] version) {
+            return version == null || version.length != Layout.VERSION_BYTES
+                    ? Optional.empty()
+                    : tables.declaration(Bytes.wrap(version));
+        }
+    }
+
+    HostedObjects() {
+        serve(new HostedObject(
+                Declarations.class, () -> new Catalogue(tables), tables)); // It has no state, and so is in no snapshot.
+    }
+
+    void add(Class<?> type, Supplier<?> object) {
+        if (objects.containsKey(Names.of(type))) {
+            throw new UnfitException("two interfaces are named " + Names.of(type) + ": rename one");
+        }
+        HostedObject hosted = new HostedObject(type, object, tables);
+        objects.put(hosted.name(), hosted);
+        serve(hosted);
+    }
+
+    private void serve(HostedObject object) {
+        for (Signature signature : object.signatures()) {
+            methods.add(signature);
+            targets.put(signature, object);
+        }
+    }
+
+    Agreed agreed() {
+        return current;
+    }
+
+    // --- calls
+
+    byte[] execute(Operation operation, StateMap state) throws Exception {
+        Call call = methods.read(operation.bytes());
+        if (!call.signature().isReadOnly()) {
+            lastChanged = operation.sequenceNumber();
+        }
+        byte[] reply = run(call, operation, state, true);
+        isMapInUse = state.size() > 0;
+        return reply;
+    }
+
+    ReadResult read(Operation operation, StateMap state) throws Exception {
+        Call call = methods.read(operation.bytes());
+        if (!call.signature().isReadOnly()) {
+            throw new UnsupportedOperationException(call.signature() + " is not @ReadOnly");
+        }
+        try {
+            return ReadResult.of(run(call, operation, state, false), lastChanged);
+        } catch (HostedObject.Declared e) {
+            return ReadResult.of(e.reply, lastChanged);
+        }
+    }
+
+    private byte[] run(Call call, Operation operation, StateMap state, boolean isOrdered) throws Exception {
+        current.begin(operation, isOrdered);
+        tables.begin(state, !call.signature().isReadOnly());
+        try {
+            return targets.get(call.signature()).call(call, isSimulated);
+        } catch (UnfitException e) {
+            throw new OperationRefusedException(e.getMessage());
+        } finally {
+            tables.end();
+            current.end();
+        }
+    }
+
+    // --- proofs and watches
+
+    void proveTo(Predicate<ClientId> clients) {
+        provers = Objects.requireNonNull(clients, "clients");
+    }
+
+    /** A collection that does not exist is refused: a proof that it lacks a key would hide a misspelled name. */
+    boolean mayProve(ClientId client, ProofQuery query) throws OperationRefusedException {
+        if (!provers.test(client)) {
+            throw new OperationRefusedException(client + " may not get proofs: see ObjectService.provingTo");
+        }
+        tables.holding(query.from(), query.to());
+        return true;
+    }
+
+    boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
+        Table<?, ?> table = tables.holding(range.from(), range.to());
+        tables.begin(state, false);
+        try {
+            if (!table.mayWatch(client, range.from(), range.to().orElseThrow())) {
+                throw new OperationRefusedException(
+                        "The WatchRule of " + table + " does not let " + client + " watch these keys");
+            }
+            return true;
+        } finally {
+            tables.end();
+        }
+    }
+
+    // --- states
+
+    boolean isMapInUse() {
+        return isMapInUse;
+    }
+
+    StateView freeze() throws IOException {
+        long changed = lastChanged.value();
+        SortedMap<String, StateView> views = new TreeMap<>();
+        if (isMapInUse) {
+            views.put(MAP_IN_USE, out -> {});
+        }
+        for (HostedObject object : objects.values()) {
+            views.put(object.name(), object.freeze());
+        }
+        return out -> {
+            out.writeLong(changed);
+            out.writeInt(views.size());
+            for (Map.Entry<String, StateView> view : views.entrySet()) {
+                out.writeString(view.getKey());
+                view.getValue().write(out);
+            }
+        };
+    }
+
+    /** @param state the map that belongs to these fields */
+    void restore(SnapshotReader in, StateMap state) throws IOException {
+        lastChanged = new SequenceNumber(in.readLong());
+        isMapInUse = false;
+        for (int left = in.readInt(); left > 0; left--) {
+            String name = in.readString();
+            if (name.equals(MAP_IN_USE)) {
+                isMapInUse = true;
+            } else if (objects.containsKey(name)) {
+                objects.get(name).read(in);
+            } else {
+                throw new IOException("the stored state has an object " + name
+                        + ", which this service lacks: add it again, or rename its interface with @KnownAs");
+            }
+        }
+        try {
+            description().requireReadable(Tables.declarationsInUse(state));
+        } catch (UnfitException e) {
+            throw new IOException("this version cannot read what is stored: " + e.getMessage());
+        }
+    }
+
+    Description description() {
+        return new Description(objects, methods, tables);
+    }
+
+    // --- simulations
+
+    /** From now on a {@link ReadOnly} method that changes the state is an error, which stops the replica. */
+    void simulate() {
+        isSimulated = true;
+    }
+
+    /** A call of any method, as a client of a simulation makes it. */
+    byte[] sample(RandomGenerator random) {
+        List<Signature> all = objects.values().stream()
+                .flatMap(object -> object.signatures().stream())
+                .toList();
+        Signature signature = all.get(random.nextInt(all.size()));
+        return signature.call(signature.sample(random));
+    }
+
+    /** The call that an operation makes; empty if it is refused. */
+    Optional<Call> call(Bytes operation) {
+        try {
+            return Optional.of(methods.read(operation));
+        } catch (OperationRefusedException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return objects.toString();
+    }
+}

@@ -1,0 +1,174 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.AgreedValues;
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.PredictingService;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A client for unit tests. It calls one service in this process, with no cluster and no store. Calls are encoded, checked and rolled
+ * back as in a cluster, and watches work. Proofs need a cluster. Thread-safe.
+ *
+ * <pre>{@code
+ * LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
+ * Accounts accounts = ObjectClient.of(Accounts.class, client);
+ * }</pre>
+ */
+public final class LocalClient implements BftClient {
+    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
+    private final Host host;
+    private final ClientId self;
+
+    /** What all clients of one service share. Its monitor stands for the service's thread. */
+    private static final class Host {
+        private final ReplicatedService service;
+        private SequenceNumber position = SequenceNumber.ZERO;
+        private Instant now = START;
+        private CompletableFuture<Void> nextCall = new CompletableFuture<>();
+
+        private Host(ReplicatedService service) {
+            this.service = service;
+        }
+    }
+
+    private LocalClient(Host host, ClientId self) {
+        this.host = host;
+        this.self = self;
+    }
+
+    /** Client 0 of a service. The agreed time stands still until {@link #advance} moves it. */
+    public static LocalClient of(ReplicatedService service) {
+        return new LocalClient(new Host(service), new ClientId(0));
+    }
+
+    /** Another client of the same service. */
+    public LocalClient as(int client) {
+        return new LocalClient(host, new ClientId(client));
+    }
+
+    /** Moves the agreed time forward. */
+    public void advance(Duration time) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException("the agreed time never goes back");
+        }
+        synchronized (host) {
+            host.now = host.now.plus(time);
+        }
+    }
+
+    /** If the service fails, the {@link InvocationException} has its exception as the cause. */
+    @Override
+    public CompletableFuture<byte[]> invoke(byte[] operation) {
+        CompletableFuture<Void> thisCall;
+        CompletableFuture<byte[]> result;
+        synchronized (host) {
+            host.position = host.position.plus(1);
+            result = answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
+            thisCall = host.nextCall;
+            host.nextCall = new CompletableFuture<>();
+        }
+        thisCall.complete(null);
+        return result;
+    }
+
+    private Operation agree(Bytes operation) throws Exception {
+        Bytes seed = Bytes.wrap(
+                ByteBuffer.allocate(Long.BYTES).putLong(host.position.value()).array());
+        Operation proposed =
+                new Operation(self, host.position, operation, new AgreedValues(host.now, seed, Bytes.EMPTY), 0);
+        if (!(host.service instanceof PredictingService predicting)) {
+            return proposed;
+        }
+        Bytes prediction = Bytes.copyOf(predicting.predict(List.of(proposed)));
+        return new Operation(self, host.position, operation, new AgreedValues(host.now, seed, prediction), 0);
+    }
+
+    private static <T> CompletableFuture<T> answer(Callable<T> question) {
+        try {
+            return CompletableFuture.completedFuture(question.call());
+        } catch (OperationRefusedException e) {
+            return CompletableFuture.failedFuture(InvocationException.refused(e.reason()));
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(
+                    new InvocationException(InvocationException.Reason.SERVICE_FAILED, "the service threw " + e)
+                            .initCause(e));
+        }
+    }
+
+    /** The same as {@link #invoke}, as in a cluster without fast reads. */
+    @Override
+    public CompletableFuture<byte[]> read(byte[] operation) {
+        return invoke(operation);
+    }
+
+    @Override
+    public CompletableFuture<MapChanges> watch(KeyRange range) {
+        synchronized (host) {
+            return changes(range, host.position);
+        }
+    }
+
+    @Override
+    public CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
+        CompletableFuture<MapChanges> told = new CompletableFuture<>();
+        tell(told, range, after);
+        return told.completeOnTimeout(
+                new MapChanges(List.of(), after, false), TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS);
+    }
+
+    private void tell(CompletableFuture<MapChanges> told, KeyRange range, SequenceNumber after) {
+        CompletableFuture<MapChanges> found;
+        CompletableFuture<Void> nextCall;
+        synchronized (host) {
+            found = changes(range, after);
+            nextCall = host.nextCall;
+        }
+        var unused = found.whenComplete((changes, failure) -> {
+            if (failure != null) {
+                told.completeExceptionally(failure);
+            } else if (changes.hasGap() || !changes.changes().isEmpty()) {
+                told.complete(changes);
+            } else if (!told.isDone()) {
+                var later = nextCall.thenRun(() -> tell(told, range, changes.position()));
+            }
+        });
+    }
+
+    private CompletableFuture<MapChanges> changes(KeyRange range, SequenceNumber after) {
+        return answer(() -> {
+            if (!(host.service instanceof MapService service)) {
+                throw new OperationRefusedException("the service has no map");
+            }
+            return service.serviceMap().changes(self, range, after, host.position);
+        });
+    }
+
+    /** There are no replicas. */
+    @Override
+    public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+        return Map.of();
+    }
+
+    @Override
+    public void close() {}
+}

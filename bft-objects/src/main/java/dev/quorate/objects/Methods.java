@@ -1,0 +1,137 @@
+package dev.quorate.objects;
+
+import com.google.protobuf.CodedInputStream;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.Decoder;
+import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.MethodShape;
+import dev.quorate.objects.codec.Shape;
+import dev.quorate.objects.codec.UnfitException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The methods of a service. Finds the one that a client calls, also if the client has an earlier version of it. */
+final class Methods {
+    private final SortedMap<Long, Signature> byId = new TreeMap<>();
+    private final SortedMap<String, Signature> byDescription = new TreeMap<>();
+
+    /** A method, and how to read the arguments of an earlier version of it. */
+    private record Match(Signature signature, List<Decoder<Object>> parameters, String resultShape) {}
+
+    void add(Signature signature) {
+        Signature twin = byDescription.put(signature.description(), signature);
+        if (twin != null && !twin.method().getName().equals(signature.method().getName())) {
+            throw new UnfitException("two methods are known as " + signature.description() + ": rename one");
+        }
+        byId.put(signature.id(), signature);
+    }
+
+    /** Reads the bytes of a client, which may be hostile. */
+    Call read(Bytes operation) throws OperationRefusedException {
+        Codec.Source in = new Codec.Source(CodedInputStream.newInstance(operation.unsafeArray()), true);
+        try {
+            long id = in.in().readFixed64();
+            if (id != Call.DESCRIBED) {
+                Signature signature = Optional.ofNullable(byId.get(id))
+                        .orElseThrow(() -> new UnfitException("it has another version of the interface"));
+                Object[] arguments = arguments(signature.parameters(), in);
+                return exactly(operation, signature.firstFormat(arguments), signature, arguments, Optional.empty());
+            }
+            String description = in.in().readString();
+            Signature same = byDescription.get(description);
+            if (same != null) {
+                Object[] arguments = arguments(same.parameters(), in);
+                return exactly(operation, same.call(arguments), same, arguments, Optional.of(""));
+            }
+            Match match = match(description);
+            Object[] arguments = arguments(match.parameters(), in);
+            match.signature().call(arguments); // Refuses what could not be written again.
+            return new Call(match.signature(), arguments, Optional.of(match.resultShape()));
+        } catch (UnfitException e) {
+            throw new OperationRefusedException("The replicas cannot serve this client's call: " + e.getMessage());
+        } catch (IOException | RuntimeException e) {
+            throw new OperationRefusedException("The arguments of the call are malformed, or their types refuse them");
+        }
+    }
+
+    private static Object[] arguments(List<? extends Decoder<Object>> parameters, Codec.Source in) throws IOException {
+        Object[] arguments = new Object[parameters.size()];
+        for (int i = 0; i < arguments.length; i++) {
+            arguments[i] = parameters.get(i).read(in);
+        }
+        if (!in.in().isAtEnd()) {
+            throw new IOException("bytes follow the arguments");
+        }
+        return arguments;
+    }
+
+    /** Each value has one encoding. */
+    private static Call exactly(
+            Bytes operation, byte[] written, Signature signature, Object[] arguments, Optional<String> resultShape)
+            throws IOException {
+        if (!Arrays.equals(written, operation.unsafeArray())) {
+            throw new IOException("the arguments are written in another way");
+        }
+        return new Call(signature, arguments, resultShape);
+    }
+
+    /** Throws an {@link UnfitException} unless this version serves clients that have the method with this description. */
+    void requireServes(String description) {
+        if (!byDescription.containsKey(description)) {
+            match(description);
+        }
+    }
+
+    private Match match(String description) {
+        MethodShape earlier = MethodShape.parse(description);
+        List<Match> matches = new ArrayList<>();
+        String reason = "their version has no such method. Rename a method with @KnownAs, and upgrade replicas before"
+                + " clients";
+        for (Signature signature : byDescription.values()) {
+            if (signature.name().equals(earlier.name())
+                    && signature.parameters().size() == earlier.parameters().size()) {
+                try {
+                    matches.add(match(earlier, signature));
+                } catch (UnfitException e) {
+                    reason = e.getMessage();
+                }
+            }
+        }
+        if (matches.size() != 1) {
+            throw new UnfitException(matches.isEmpty() ? reason : "several overloads fit: keep the earlier method");
+        }
+        return matches.get(0);
+    }
+
+    private static Match match(MethodShape earlier, Signature signature) {
+        List<Decoder<Object>> parameters = new ArrayList<>();
+        for (Codec<Object> parameter : signature.parameters()) {
+            int index = parameters.size();
+            try {
+                parameters.add(Evolution.STRICT.decoder(earlier.parameters().get(index), parameter));
+            } catch (UnfitException e) {
+                throw new UnfitException("parameter " + (index + 1) + ": " + e.getMessage());
+            }
+        }
+        Optional<Shape> result = signature.result().map(Shape::of).map(Shape::withoutConstants);
+        if (earlier.result().isPresent()
+                && result.filter(now -> now.extendsResult(earlier.result().get()))
+                        .isEmpty()) {
+            throw new UnfitException("the result was " + earlier.result().get() + ", and is "
+                    + result.map(Shape::toString).orElse("void") + " now: keep the earlier method beside the new one");
+        }
+        return new Match(
+                signature,
+                parameters,
+                result.equals(earlier.result())
+                        ? ""
+                        : result.map(Shape::toString).orElseThrow());
+    }
+}

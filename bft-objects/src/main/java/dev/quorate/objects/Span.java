@@ -1,0 +1,62 @@
+package dev.quorate.objects;
+
+import java.util.Optional;
+
+/**
+ * A range of the keys of a stored collection.
+ *
+ * @param from the lower bound; empty for none
+ * @param to the upper bound; empty for none
+ */
+public record Span<K>(Optional<K> from, boolean includesFrom, Optional<K> to, boolean includesTo) {
+    public Span {
+        includesFrom = includesFrom && from.isPresent();
+        includesTo = includesTo && to.isPresent();
+    }
+
+    /** Every key. */
+    public static <K> Span<K> all() {
+        return new Span<>(Optional.empty(), false, Optional.empty(), false);
+    }
+
+    /** One key. */
+    public static <K> Span<K> key(K key) {
+        return new Span<>(Optional.of(key), true, Optional.of(key), true);
+    }
+
+    /** This key and all later ones. */
+    public static <K> Span<K> from(K first) {
+        return new Span<>(Optional.of(first), true, Optional.empty(), false);
+    }
+
+    /** All later keys: the next page of a list. */
+    public static <K> Span<K> after(K last) {
+        return new Span<>(Optional.of(last), false, Optional.empty(), false);
+    }
+
+    /** The keys from {@code first} up to {@code end}, without {@code end}. */
+    public static <K> Span<K> between(K first, K end) {
+        return from(first).before(end);
+    }
+
+    /** The texts that begin with {@code prefix}. */
+    public static Span<String> startingWith(String prefix) {
+        int length = prefix.length();
+        while (length > 0 && prefix.charAt(length - 1) == Character.MAX_VALUE) {
+            length--;
+        }
+        return length == 0
+                ? from(prefix)
+                : between(prefix, prefix.substring(0, length - 1) + (char) (prefix.charAt(length - 1) + 1));
+    }
+
+    /** The same lower bound, up to {@code end} and without it. */
+    public Span<K> before(K end) {
+        return new Span<>(from, includesFrom, Optional.of(end), false);
+    }
+
+    /** The same lower bound, up to {@code last} and with it. */
+    public Span<K> through(K last) {
+        return new Span<>(from, includesFrom, Optional.of(last), true);
+    }
+}

@@ -1,0 +1,36 @@
+package dev.quorate.objects;
+
+import dev.quorate.objects.codec.UnfitException;
+import java.util.Objects;
+
+/** What the stored collections share: each is a view of a {@link Table}, which it gets from the field that holds it. */
+abstract class StoredCollection<K, V> {
+    private final WatchRule<K> rule;
+    private Table<K, V> table;
+
+    StoredCollection(WatchRule<K> rule) {
+        this.rule = Objects.requireNonNull(rule, "rule");
+    }
+
+    @SuppressWarnings("unchecked") // The table was made for the type of the field.
+    final void bind(Table<?, ?> own) {
+        if (table != null && table != own) {
+            throw new UnfitException("its collection belongs to " + table + ": give each field a new one");
+        }
+        table = (Table<K, V>) own;
+        table.watchedBy(rule);
+    }
+
+    final Table<K, V> table() {
+        if (table == null) {
+            throw new IllegalStateException("a " + getClass().getSimpleName() + " works only in a final field of a"
+                    + " replicated object, during a call, and not in the constructor. In a unit test, use LocalClient");
+        }
+        return table;
+    }
+
+    @Override
+    public String toString() {
+        return table == null ? getClass().getSimpleName() : table.toString();
+    }
+}

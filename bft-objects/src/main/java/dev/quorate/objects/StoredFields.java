@@ -1,0 +1,64 @@
+package dev.quorate.objects;
+
+import dev.quorate.objects.codec.Access;
+import dev.quorate.objects.codec.UnfitException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The fields of an object that hold stored collections. */
+final class StoredFields {
+    private final Map<Field, Table<?, ?>> fields = new LinkedHashMap<>();
+
+    /** Throws an {@link UnfitException} that names every such field that cannot be stored. */
+    StoredFields(String object, Class<?> type, Tables tables) {
+        List<String> mistakes = new ArrayList<>();
+        for (Class<?> each = type; each != Object.class; each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                try {
+                    if (isStored(field)) {
+                        fields.put(requireOwn(field), tables.add(object, field));
+                    }
+                } catch (UnfitException e) {
+                    mistakes.add(mistake(field, e));
+                }
+            }
+        }
+        if (!mistakes.isEmpty()) {
+            throw new UnfitException(String.join("\n", mistakes));
+        }
+    }
+
+    static boolean isStored(Field field) {
+        return StoredCollection.class.isAssignableFrom(field.getType());
+    }
+
+    private static Field requireOwn(Field field) {
+        int modifiers = field.getModifiers();
+        if (!Modifier.isFinal(modifiers) || Modifier.isStatic(modifiers) || Modifier.isTransient(modifiers)) {
+            throw new UnfitException("make it final, and neither static nor transient");
+        }
+        return Access.open(field);
+    }
+
+    private static String mistake(Field field, UnfitException e) {
+        return field.getDeclaringClass().getSimpleName() + "." + field.getName() + ": " + e.getMessage();
+    }
+
+    /** Connects the collections of a new object to their entries. */
+    void bind(Object object) {
+        fields.forEach((field, table) -> {
+            try {
+                if (!(StateField.get(field, object) instanceof StoredCollection<?, ?> collection)) {
+                    throw new UnfitException("null: create the collection where the field is declared");
+                }
+                collection.bind(table);
+            } catch (UnfitException e) {
+                throw new UnfitException(mistake(field, e));
+            }
+        });
+    }
+}

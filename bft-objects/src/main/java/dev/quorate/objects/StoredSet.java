@@ -1,0 +1,43 @@
+package dev.quorate.objects;
+
+import java.util.stream.Stream;
+
+/** A sorted set that lives in the replica's store. Its elements follow the rules for the keys of a {@link StoredMap}. */
+public final class StoredSet<E> extends StoredCollection<E, Boolean> {
+    /** A set that no client may watch. */
+    public StoredSet() {
+        this(WatchRule.nobody());
+    }
+
+    public StoredSet(WatchRule<E> rule) {
+        super(rule);
+    }
+
+    public boolean contains(E element) {
+        return table().contains(element);
+    }
+
+    /** Adds an element. Returns whether it was absent. */
+    public boolean add(E element) {
+        return table().putIfAbsent(element, true);
+    }
+
+    /** Removes an element. Returns whether it was there. */
+    public boolean remove(E element) {
+        return table().remove(element);
+    }
+
+    /** The number of elements. Takes constant time. */
+    public long size() {
+        return table().size();
+    }
+
+    public boolean isEmpty() {
+        return size() == 0;
+    }
+
+    /** The elements of a span in their order: see {@link StoredMap#entries}. */
+    public Stream<E> elements(Span<E> span) {
+        return table().keys(span);
+    }
+}

@@ -1,0 +1,144 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Decoder;
+import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.UnfitException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** The entries of one stored collection at a replica. It keeps no state of its own between calls. */
+final class Table<K, V> {
+    private final Layout<K, V> layout;
+    private final Tables tables;
+    /** For the values of other versions, by version. Looked up only. */
+    private final Map<Bytes, Decoder<Object>> decoders = new HashMap<>();
+
+    private WatchRule<K> rule = WatchRule.nobody();
+
+    Table(Layout<K, V> layout, Tables tables) {
+        this.layout = layout;
+        this.tables = tables;
+    }
+
+    Layout<K, V> layout() {
+        return layout;
+    }
+
+    // --- reads
+
+    Optional<V> get(K key) {
+        return tables.state().get(named(() -> layout.encodeKey(key))).map(this::decode);
+    }
+
+    boolean contains(K key) {
+        return tables.state().get(named(() -> layout.encodeKey(key))).isPresent();
+    }
+
+    long size() {
+        return tables.census(this).size();
+    }
+
+    long added() {
+        return tables.census(this).added();
+    }
+
+    Stream<Map.Entry<K, V>> entries(Span<K> span) {
+        return range(span).map(entry -> Map.entry(layout.decodeKey(entry.key()), decode(entry.value())));
+    }
+
+    Stream<K> keys(Span<K> span) {
+        return range(span).map(entry -> layout.decodeKey(entry.key()));
+    }
+
+    private Stream<StateMap.Entry> range(Span<K> span) {
+        StateMap state = tables.state();
+        Bytes start = named(() -> layout.start(span));
+        Bytes end = named(() -> layout.end(span));
+        return start.compareTo(end) >= 0
+                ? Stream.empty()
+                : StreamSupport.stream(
+                        Spliterators.spliteratorUnknownSize(
+                                state.range(start, Optional.of(end)).iterator(), Spliterator.ORDERED),
+                        false);
+    }
+
+    private V decode(Bytes stored) {
+        Bytes version = Layout.versionOf(stored);
+        if (version.equals(layout.version())) {
+            return layout.decodeValue(stored);
+        }
+        return layout.decodeValue(
+                stored,
+                decoders.computeIfAbsent(
+                        version,
+                        other -> named(
+                                () -> layout.decoder(tables.declaration(other).orElseThrow(), Evolution.STRICT))));
+    }
+
+    // --- writes
+
+    void put(K key, V value) {
+        StateMap state = named(tables::writableState);
+        Bytes at = named(() -> layout.encodeKey(key));
+        Bytes stored = named(() -> layout.encodeValue(at, value));
+        Census census = tables.census(this);
+        if (!census.versions().contains(layout.version())) {
+            tables.declare(layout);
+        }
+        Optional<Bytes> before = state.get(at).map(Layout::versionOf);
+        state.put(at, stored);
+        census.count(before, Optional.of(layout.version()));
+    }
+
+    boolean putIfAbsent(K key, V value) {
+        boolean isAbsent = !contains(key);
+        if (isAbsent) {
+            put(key, value);
+        }
+        return isAbsent;
+    }
+
+    boolean remove(K key) {
+        StateMap state = named(tables::writableState);
+        Bytes at = named(() -> layout.encodeKey(key));
+        Optional<Bytes> before = state.get(at).map(Layout::versionOf);
+        if (before.isPresent()) {
+            state.delete(at);
+            tables.census(this).count(before, Optional.empty());
+        }
+        return before.isPresent();
+    }
+
+    /** Puts the field's name before the reason of a refusal. */
+    private <T> T named(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (UnfitException e) {
+            throw new UnfitException(this + ": " + e.getMessage());
+        }
+    }
+
+    // --- watches
+
+    void watchedBy(WatchRule<K> next) {
+        rule = next;
+    }
+
+    boolean mayWatch(ClientId client, Bytes from, Bytes to) {
+        return layout.span(from, to).filter(span -> rule.allows(client, span)).isPresent();
+    }
+
+    @Override
+    public String toString() {
+        return layout.name();
+    }
+}

@@ -1,0 +1,143 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.codec.UnfitException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The stored collections of a service, and the map on which they work during a call. */
+final class Tables {
+    /** By their names. Complete before the service starts. */
+    private final SortedMap<String, Table<?, ?>> all = new TreeMap<>();
+    /** Those that the present call has used, by their keys. */
+    private final SortedMap<Bytes, Census> censuses = new TreeMap<>();
+
+    /** Null between calls. */
+    private StateMap state;
+
+    private boolean isWritable;
+    private Thread caller;
+
+    /** Makes the table of a field. Throws an {@link UnfitException} if its types cannot be stored. */
+    Table<?, ?> add(String object, Field field) {
+        Class<?> kind = field.getType();
+        Type[] types = Codecs.typeArguments(field);
+        Codec<Object> keys = Codecs.of(kind == StoredMap.class || kind == StoredSet.class ? types[0] : Long.class);
+        Codec<Object> values =
+                Codecs.ofImmutable(kind == StoredSet.class ? Boolean.class : types[types.length - 1], field);
+        Table<?, ?> table = new Table<>(new Layout<>(object + "." + Names.of(field), kind, keys, values), this);
+        if (all.putIfAbsent(table.layout().name(), table) != null) {
+            throw new UnfitException("another field is known as " + Names.of(field) + ": rename one");
+        }
+        return table;
+    }
+
+    /** The table within which a range of the map lies. On any thread. */
+    Table<?, ?> holding(Bytes from, Optional<Bytes> to) throws OperationRefusedException {
+        return all.values().stream()
+                .filter(table -> table.layout().holds(from, to))
+                .findFirst()
+                .orElseThrow(() -> new OperationRefusedException("The replicas have no such stored collection: check"
+                        + " the interface, the field's name and the type of its keys"));
+    }
+
+    // --- a call
+
+    void begin(StateMap present, boolean mayWrite) {
+        state = present;
+        isWritable = mayWrite;
+        caller = Thread.currentThread();
+    }
+
+    /** Completes the writes of a call that has succeeded. This can still refuse it. */
+    void flush() {
+        censuses.forEach((key, census) -> {
+            if (census.isChanged()) {
+                state.put(key, census.encode());
+            }
+        });
+    }
+
+    void end() {
+        state = null;
+        caller = null;
+        censuses.clear();
+    }
+
+    StateMap state() {
+        if (caller != Thread.currentThread()) {
+            throw new IllegalStateException("a stored collection works only during a call, on the thread of that call");
+        }
+        return state;
+    }
+
+    StateMap writableState() {
+        StateMap present = state();
+        if (!isWritable) {
+            throw new UnfitException("a @ReadOnly method must not change it: remove the annotation");
+        }
+        return present;
+    }
+
+    Census census(Table<?, ?> table) {
+        StateMap present = state();
+        return censuses.computeIfAbsent(table.layout().censusKey(), key -> new Census(present.get(key)));
+    }
+
+    // --- versions
+
+    void declare(Layout<?, ?> layout) {
+        if (declaration(layout.version()).isEmpty()) {
+            state.put(
+                    Layout.declarationKey(layout.version()),
+                    Bytes.wrap(layout.declaration().getBytes(StandardCharsets.UTF_8)));
+        }
+    }
+
+    Optional<String> declaration(Bytes version) {
+        return declaration(state(), version);
+    }
+
+    private static Optional<String> declaration(StateMap map, Bytes version) {
+        return map.get(Layout.declarationKey(version))
+                .map(text -> new String(text.unsafeArray(), StandardCharsets.UTF_8));
+    }
+
+    /** The declarations of this version. */
+    List<String> declarations() {
+        return all.values().stream().map(table -> table.layout().declaration()).toList();
+    }
+
+    /** The declarations under which the entries of a map were written. */
+    static List<String> declarationsInUse(StateMap map) {
+        List<String> declarations = new ArrayList<>();
+        for (StateMap.Entry census : map.withPrefix(Layout.CENSUSES)) {
+            for (Bytes version : new Census(Optional.of(census.value())).versions()) {
+                declarations.add(declaration(map, version).orElseThrow());
+            }
+        }
+        return declarations;
+    }
+
+    /** Throws an {@link UnfitException} unless this version can read what was stored under a declaration. */
+    void requireReadable(String declaration) {
+        Table<?, ?> table = all.get(declaration.split(" ", 2)[0]);
+        if (table == null) {
+            throw new UnfitException("this version has no such stored collection: rename it with @KnownAs, or remove"
+                    + " its entries with the earlier version first");
+        }
+        table.layout().decoder(declaration, Evolution.STRICT);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.SequenceNumber;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Tells a client of the changes to some keys of a stored collection, in their order. What it tells rests on f+1 replicas. It holds
+ * nothing at the replicas between calls of {@link #next}, so it need not be closed. For one thread at a time.
+ */
+public final class Watch<K, V> {
+    /** @param value empty if the key was removed */
+    public record Change<K, V>(K key, Optional<V> value) {}
+
+    /**
+     * What has happened since the last call.
+     *
+     * @param hasGap whether changes may be missing, because the replicas no longer remember them. Then read the keys anew
+     */
+    public record Changes<K, V>(List<Change<K, V>> changes, boolean hasGap) {}
+
+    private final BftClient client;
+    private final Values<K, V> values;
+    private final KeyRange range;
+    private volatile SequenceNumber position;
+
+    Watch(BftClient client, Values<K, V> values, KeyRange range, SequenceNumber position) {
+        this.client = client;
+        this.values = values;
+        this.range = range;
+        this.position = position;
+    }
+
+    /**
+     * Waits for changes, at most for {@code wait}. Returns none if there were none. After an exception, call it again: nothing is lost.
+     *
+     * @throws InvocationException if the watch is refused, or the client is closed
+     */
+    public Changes<K, V> next(Duration wait) throws InterruptedException {
+        MapChanges told = await(client.watch(range, position, wait));
+        await(values.fetch(
+                client,
+                told.changes().stream()
+                        .flatMap(change -> change.value().stream())
+                        .toList()));
+        List<Change<K, V>> changes = told.changes().stream()
+                .map(change -> new Change<>(
+                        values.layout().decodeKey(change.key()), change.value().map(values::decode)))
+                .toList();
+        position = told.position();
+        return new Changes<>(changes, told.hasGap());
+    }
+
+    /** Up to where it has told everything. Keep it to {@linkplain Entries#watch(BftClient, Span, SequenceNumber) resume} later. */
+    public SequenceNumber position() {
+        return position;
+    }
+
+    static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        try {
+            return future.get();
+        } catch (InterruptedException e) {
+            future.cancel(false);
+            throw e;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof InvocationException failure) {
+                failure.fillInStackTrace(); // Where it was called, not where the client noticed.
+                throw failure;
+            }
+            throw new CompletionException(e.getCause());
+        }
+    }
+}

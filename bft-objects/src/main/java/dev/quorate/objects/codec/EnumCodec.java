@@ -1,0 +1,80 @@
+package dev.quorate.objects.codec;
+
+import com.google.protobuf.CodedOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/** An enum: the name of the constant, so that later versions may add constants anywhere. */
+final class EnumCodec implements Codec<Enum<?>> {
+    private final String shape;
+    /** By ordinal. */
+    private final List<String> names = new ArrayList<>();
+
+    private final Map<String, Enum<?>> constants = new TreeMap<>();
+
+    EnumCodec(Class<?> type) {
+        this.shape = Names.of(type);
+        for (Object each : type.getEnumConstants()) {
+            Enum<?> constant = (Enum<?>) each;
+            String name = storedName(type, constant);
+            names.add(name);
+            if (constants.put(name, constant) != null) {
+                throw new UnfitException("two constants of " + shape + " are known as " + name + ": rename one");
+            }
+        }
+    }
+
+    private static String storedName(Class<?> type, Enum<?> constant) {
+        try {
+            return Names.of(type.getDeclaredField(constant.name()));
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("every constant is a field", e);
+        }
+    }
+
+    /** The stored names of the constants, sorted. */
+    List<String> names() {
+        return List.copyOf(constants.keySet());
+    }
+
+    String nameOf(Enum<?> constant) {
+        return names.get(constant.ordinal());
+    }
+
+    Enum<?> named(String name) {
+        Enum<?> constant = constants.get(name);
+        if (constant == null) {
+            throw new IllegalArgumentException(shape + " has no constant " + name);
+        }
+        return constant;
+    }
+
+    @Override
+    public void write(Enum<?> value, CodedOutputStream out) throws IOException {
+        out.writeStringNoTag(nameOf(value));
+    }
+
+    @Override
+    public Enum<?> read(Source in) throws IOException {
+        return named(in.in().readString());
+    }
+
+    @Override
+    public String shape() {
+        return shape;
+    }
+
+    @Override
+    public boolean isConstant() {
+        return true;
+    }
+
+    @Override
+    public Enum<?> sample(RandomGenerator random) {
+        return named(names.get(random.nextInt(names.size())));
+    }
+}

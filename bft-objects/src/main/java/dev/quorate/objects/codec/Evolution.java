@@ -1,0 +1,243 @@
+package dev.quorate.objects.codec;
+
+import dev.quorate.objects.codec.Converting.Converter;
+import dev.quorate.objects.codec.Shape.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads values that were written with another version of their type, as Avro's schema resolution does. The bytes are read by the
+ * {@link Shape} with which they were written, and parts are matched by name. Whether that is possible is decided before any value
+ * is read: each method throws an {@link UnfitException} that names the part in the way.
+ */
+public final class Evolution {
+    /** For replicas: refuses to discard anything that is not declared as dropped. */
+    public static final Evolution STRICT = new Evolution(true);
+
+    /** For clients, which may be older than the writer: skips unknown components, and fails only at a value that it cannot make. */
+    public static final Evolution LENIENT = new Evolution(false);
+
+    private static final List<String> PRIMITIVE_INTEGERS = List.of("byte", "short", "int", "long");
+    private static final List<String> BOXED_INTEGERS = List.of("Byte", "Short", "Integer", "Long");
+
+    private final boolean isStrict;
+
+    private Evolution(boolean isStrict) {
+        this.isStrict = isStrict;
+    }
+
+    /** Reads values of the shape {@code written} as values of {@code codec}. */
+    @SuppressWarnings("unchecked") // Each case makes values of the codec's type.
+    public <T> Decoder<T> decoder(Shape written, Codec<T> codec) {
+        return (Decoder<T>) resolve(written, codec);
+    }
+
+    /** The same for the elements of a container, or the entries of a map; {@code written} is the shape of the whole. */
+    @SuppressWarnings("unchecked") // The same.
+    public <E> Decoder<E> elements(Shape written, Codec<E> elements) {
+        boolean isMap = elements instanceof EntryCodec;
+        if (written.kind() != Kind.GENERIC
+                || written.name().equals(OptionalCodec.NAME)
+                || written.parts().size() != (isMap ? 2 : 1)) {
+            throw changed(written, isMap ? "a map" : "a collection");
+        } else if (!(elements instanceof EntryCodec<?, ?> entry)) {
+            return decoder(written.parts().get(0), elements);
+        } else {
+            Decoder<?> key = resolve(written.parts().get(0), entry.key());
+            Decoder<?> value = resolve(written.parts().get(1), entry.value());
+            return in -> (E) Container.OfMap.entry(key.read(in), value.read(in));
+        }
+    }
+
+    private Decoder<?> resolve(Shape written, Codec<?> codec) {
+        if (codec instanceof Converting converting) {
+            return converted(written, converting).orElseGet(() -> resolve(written, converting.codec()));
+        } else if (codec instanceof Frozen frozen) {
+            Decoder<?> container = resolve(written, frozen.codec());
+            return in -> Frozen.freeze(container.read(in));
+        } else if (codec instanceof Nullable<?> nullable && Scalars.named(codec.shape()) != codec) {
+            Decoder<?> content = composite(written, nullable.codec());
+            return in -> in.in().readBool() ? content.read(in) : null;
+        }
+        return scalar(written, codec);
+    }
+
+    /** By the first converter that can read it, unless the type is unchanged. */
+    private Optional<Decoder<?>> converted(Shape written, Converting codec) {
+        if (written.withoutConstants().toString().equals(codec.shape())) {
+            return Optional.empty();
+        }
+        for (Converter converter : codec.converters()) {
+            try {
+                Decoder<?> earlier = STRICT.resolve(written, converter.earlier());
+                return Optional.of(in -> {
+                    Object value = earlier.read(in);
+                    return value == null ? null : converter.function().apply(value);
+                });
+            } catch (UnfitException e) {
+                // This converter is for another version.
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Integers may grow, and primitives may be boxed. */
+    private static Decoder<?> scalar(Shape written, Codec<?> codec) {
+        Codec<?> earlier = written.kind() == Kind.SIMPLE ? Scalars.named(written.name()) : null;
+        if (earlier == codec || (earlier != null && isBoxed(written.name(), codec.shape()))) {
+            return earlier;
+        }
+        int from = width(written.name());
+        int to = width(codec.shape());
+        if (earlier == null || from < 0 || to < from || (earlier instanceof Nullable && !(codec instanceof Nullable))) {
+            throw changed(written, codec.shape());
+        }
+        return in -> {
+            Number number = (Number) earlier.read(in);
+            return number == null ? null : widened(number, to);
+        };
+    }
+
+    private static boolean isBoxed(String primitive, String boxed) {
+        return primitive.equalsIgnoreCase(boxed)
+                ? Character.isLowerCase(primitive.charAt(0))
+                : primitive.equals("char") && boxed.equals("Character");
+    }
+
+    private static int width(String integer) {
+        return Math.max(PRIMITIVE_INTEGERS.indexOf(integer), BOXED_INTEGERS.indexOf(integer));
+    }
+
+    private static Object widened(Number number, int width) {
+        return List.<Object>of(number.byteValue(), number.shortValue(), number.intValue(), number.longValue())
+                .get(width);
+    }
+
+    private Decoder<?> composite(Shape written, Codec<?> codec) {
+        Shape present = Shape.of(codec);
+        if (codec instanceof ContainerCodec<?, ?> container && isSameContainer(written, present)) {
+            return container(written, container);
+        } else if (!written.name().equals(present.name())) {
+            throw changed(written, codec.shape());
+        } else if (codec instanceof EnumCodec && written.withoutConstants().kind() == Kind.SIMPLE) {
+            requireConstants(written, present);
+            return codec;
+        } else if (written.kind() != present.kind()) {
+            throw changed(written, codec.shape());
+        } else if (codec instanceof RecordCodec<?> record) {
+            return record(written, record);
+        } else if (codec instanceof SealedCodec<?> sealed) {
+            return sealed(written, sealed);
+        } else if (codec instanceof OptionalCodec optional && written.parts().size() == 1) {
+            Decoder<?> content = resolve(written.parts().get(0), optional.content());
+            return in -> Optional.ofNullable(content.read(in));
+        }
+        throw changed(written, codec.shape());
+    }
+
+    private static boolean isSameContainer(Shape written, Shape present) {
+        return written.kind() == Kind.GENERIC && written.name().equals(present.name());
+    }
+
+    private <C, E> Decoder<C> container(Shape written, ContainerCodec<C, E> codec) {
+        Decoder<E> elements = elements(written, codec.element());
+        return in -> codec.read(in, elements);
+    }
+
+    private void requireConstants(Shape written, Shape present) {
+        for (String constant : written.labels()) {
+            if (isStrict && !present.labels().contains(constant)) {
+                throw new UnfitException(present.name() + " no longer has the constant " + constant
+                        + ": keep it, or rename it with @KnownAs");
+            }
+        }
+    }
+
+    private Decoder<?> sealed(Shape written, SealedCodec<?> codec) {
+        List<String> names = Shape.of(codec).parts().stream().map(Shape::name).toList();
+        List<Decoder<?>> decoders = new ArrayList<>();
+        for (Shape permitted : written.parts()) {
+            int index = names.indexOf(permitted.name());
+            String missing = codec.name() + " does not permit " + permitted.name();
+            if (index >= 0) {
+                decoders.add(resolve(permitted, codec.codecs().get(index)));
+            } else if (isStrict) {
+                throw new UnfitException(missing + " any more: keep it, or rename it with @KnownAs");
+            } else {
+                decoders.add(in -> {
+                    throw new IllegalArgumentException(missing + " in this version");
+                });
+            }
+        }
+        return in -> decoders.get(in.in().readUInt32()).read(in);
+    }
+
+    private Decoder<?> record(Shape written, RecordCodec<?> codec) {
+        List<Decoder<?>> decoders = new ArrayList<>();
+        for (int i = 0; i < written.parts().size(); i++) {
+            decoders.add(component(written.labels().get(i), written.parts().get(i), codec));
+        }
+        RecordMaker maker = new RecordMaker(codec, written.labels());
+        return in -> {
+            Object[] values = new Object[decoders.size()];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = decoders.get(i).read(in);
+            }
+            return maker.make(values);
+        };
+    }
+
+    private Decoder<?> component(String name, Shape written, RecordCodec<?> codec) {
+        String record = codec.type().getSimpleName();
+        int index = codec.names().indexOf(name);
+        if (index < 0 && isStrict && !Names.isDropped(codec.type(), name)) {
+            throw new UnfitException(record + " has no component " + name
+                    + " any more: rename it with @KnownAs, or name it in @Dropped");
+        }
+        try {
+            return index < 0
+                    ? skipping(written)
+                    : resolve(written, codec.components().get(index));
+        } catch (UnfitException e) {
+            throw new UnfitException(record + "." + name + ": " + e.getMessage());
+        }
+    }
+
+    /** Reads past a value of any shape. Each value takes at least a byte, so the time is bounded by the input. */
+    private static Decoder<?> skipping(Shape written) {
+        Codec<?> scalar = written.kind() == Kind.SIMPLE ? Scalars.named(written.name()) : null;
+        if (scalar != null) {
+            return scalar;
+        } else if (written.kind() == Kind.GENERIC && written.parts().isEmpty()) {
+            throw new UnfitException(written + " has no type arguments");
+        }
+        List<Decoder<?>> parts = new ArrayList<>();
+        written.parts().forEach(part -> parts.add(skipping(part)));
+        return in -> {
+            if (!in.in().readBool()) {
+                return null;
+            } else if (written.kind() == Kind.SIMPLE || written.kind() == Kind.ENUM) {
+                return in.in().readString();
+            } else if (written.kind() == Kind.SEALED) {
+                return parts.get(in.in().readUInt32()).read(in);
+            }
+            int times = 1;
+            if (written.kind() == Kind.GENERIC && !written.name().equals(OptionalCodec.NAME)) {
+                in.in().readBool();
+                times = in.in().readUInt32();
+            }
+            for (; times > 0; times--) {
+                for (Decoder<?> part : parts) {
+                    part.read(in);
+                }
+            }
+            return null;
+        };
+    }
+
+    private static UnfitException changed(Shape written, String present) {
+        return new UnfitException("it was " + written.withoutConstants() + ", and is " + present
+                + " now: keep the type, rename it with @KnownAs, or convert it with @ConvertedBy");
+    }
+}

@@ -1,0 +1,44 @@
+package dev.quorate.objects.codec;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/** Reads a collection or a map as an unmodifiable one. A change to a copy of a stored value then fails, and is not lost silently. */
+record Frozen(Codec<Object> codec) implements Wrapper<Object> {
+    /** The declared types that have an unmodifiable form. */
+    static final Set<Class<?>> TYPES = Set.of(
+            Collection.class,
+            List.class,
+            Set.class,
+            SortedSet.class,
+            NavigableSet.class,
+            Map.class,
+            SortedMap.class,
+            NavigableMap.class);
+
+    @Override
+    public Object read(Source in) throws IOException {
+        return freeze(codec.read(in));
+    }
+
+    static Object freeze(Object container) {
+        if (container instanceof NavigableMap<?, ?> map) {
+            return Collections.unmodifiableNavigableMap(map);
+        } else if (container instanceof Map<?, ?> map) {
+            return Collections.unmodifiableMap(map);
+        } else if (container instanceof NavigableSet<?> set) {
+            return Collections.unmodifiableNavigableSet(set);
+        } else if (container instanceof Set<?> set) {
+            return Collections.unmodifiableSet(set);
+        }
+        return container == null ? null : Collections.unmodifiableList((List<?>) container);
+    }
+}

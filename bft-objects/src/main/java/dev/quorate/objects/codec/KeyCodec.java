@@ -1,0 +1,181 @@
+package dev.quorate.objects.codec;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * Writes the keys of stored collections so that their bytes sort as the keys do, and none begins with another. Enums sort by their
+ * stored names, {@code byte[]} as unsigned bytes, records component by component, and all else in its natural order.
+ */
+public final class KeyCodec {
+    /** Ends a text or an array. Their units are written plus one. */
+    private static final int END = 0;
+
+    private static final int TWO_BYTES = 0x80;
+    private static final int THREE_BYTES = 0xc0;
+
+    private final BiConsumer<Object, ByteArrayOutputStream> writer;
+    private final Function<ByteBuffer, Object> reader;
+
+    private KeyCodec(BiConsumer<Object, ByteArrayOutputStream> writer, Function<ByteBuffer, Object> reader) {
+        this.writer = writer;
+        this.reader = reader;
+    }
+
+    /** Throws an {@link UnfitException} if values of that codec cannot be keys. */
+    public static KeyCodec of(Codec<?> codec) {
+        if (codec instanceof Wrapper<?> wrapper) {
+            return of(wrapper.codec());
+        } else if (codec instanceof Nullable<?> nullable) {
+            return of(nullable.codec());
+        } else if (codec instanceof EnumCodec names) {
+            return text().as(key -> names.nameOf((Enum<?>) key), name -> names.named((String) name));
+        } else if (codec instanceof RecordCodec<?> record && !record.names().isEmpty()) {
+            return sequence(record.components().stream().map(KeyCodec::of).toList())
+                    .as(record::valuesOf, values -> record.create((Object[]) values));
+        }
+        return scalar(codec.shape());
+    }
+
+    private static KeyCodec scalar(String shape) {
+        return switch (shape) {
+            case "String" -> text();
+            case "byte[]" -> bytes();
+            case "boolean", "Boolean" -> number(Boolean.class, key -> key ? 1 : 0, value -> value != 0);
+            case "char", "Character" -> number(Character.class, key -> key, value -> (char) value);
+            case "byte", "Byte" -> number(Byte.class, Byte::longValue, value -> (byte) value);
+            case "short", "Short" -> number(Short.class, Short::longValue, value -> (short) value);
+            case "int", "Integer" -> number(Integer.class, Integer::longValue, value -> (int) value);
+            case "long", "Long" -> number();
+            case "LocalDate" -> number(LocalDate.class, LocalDate::toEpochDay, LocalDate::ofEpochDay);
+            case "LocalTime" -> number(LocalTime.class, LocalTime::toNanoOfDay, LocalTime::ofNanoOfDay);
+            case "Instant" -> pair(Instant.class, Instant::getEpochSecond, Instant::getNano, Instant::ofEpochSecond);
+            case "Duration" -> pair(Duration.class, Duration::getSeconds, Duration::getNano, Duration::ofSeconds);
+            case "UUID" -> pair(UUID.class, UUID::getMostSignificantBits, UUID::getLeastSignificantBits, UUID::new);
+            case "LocalDateTime" ->
+                pair(
+                        LocalDateTime.class,
+                        key -> key.toLocalDate().toEpochDay(),
+                        key -> key.toLocalTime().toNanoOfDay(),
+                        (day, nano) -> LocalDateTime.of(LocalDate.ofEpochDay(day), LocalTime.ofNanoOfDay(nano)));
+            default ->
+                throw new UnfitException(shape + " cannot be part of a key: use texts, integers, times, enums, UUID,"
+                        + " byte[], or records of these");
+        };
+    }
+
+    /** Throws an {@link UnfitException} if the key or a part of it is null. */
+    public byte[] encode(Object key) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        write(key, out);
+        return out.toByteArray();
+    }
+
+    /** Reads one key. Other bytes give a {@link RuntimeException}, or a key that is encoded differently. */
+    public Object read(ByteBuffer in) {
+        return reader.apply(in);
+    }
+
+    private void write(Object key, ByteArrayOutputStream out) {
+        if (key == null) {
+            throw new UnfitException("a key or a part of it is null");
+        }
+        writer.accept(key, out);
+    }
+
+    private KeyCodec as(Function<Object, Object> to, Function<Object, Object> from) {
+        return new KeyCodec((key, out) -> write(to.apply(key), out), reader.andThen(from));
+    }
+
+    private static KeyCodec sequence(List<KeyCodec> parts) {
+        return new KeyCodec(
+                (values, out) -> {
+                    for (int i = 0; i < parts.size(); i++) {
+                        parts.get(i).write(((Object[]) values)[i], out);
+                    }
+                },
+                in -> parts.stream().map(part -> part.read(in)).toArray());
+    }
+
+    // --- numbers
+
+    private static KeyCodec number() {
+        return new KeyCodec(
+                (key, out) -> out.writeBytes(ByteBuffer.allocate(Long.BYTES)
+                        .putLong((Long) key ^ Long.MIN_VALUE)
+                        .array()),
+                in -> in.getLong() ^ Long.MIN_VALUE);
+    }
+
+    private static <T> KeyCodec number(Class<T> type, ToLongFunction<T> to, LongFunction<T> from) {
+        return number().as(key -> to.applyAsLong(type.cast(key)), value -> from.apply((Long) value));
+    }
+
+    private interface FromPair<T> {
+        T of(long first, long second);
+    }
+
+    private static <T> KeyCodec pair(
+            Class<T> type, ToLongFunction<T> first, ToLongFunction<T> second, FromPair<T> from) {
+        return sequence(List.of(number(), number()))
+                .as(
+                        key -> new Object[] {first.applyAsLong(type.cast(key)), second.applyAsLong(type.cast(key))},
+                        values -> from.of((Long) ((Object[]) values)[0], (Long) ((Object[]) values)[1]));
+    }
+
+    // --- texts and arrays
+
+    /** By UTF-16 units, as {@link String#compareTo} orders. */
+    private static KeyCodec text() {
+        return new KeyCodec((key, out) -> writeText((String) key, out), KeyCodec::readText);
+    }
+
+    private static KeyCodec bytes() {
+        return text().as(
+                        key -> new String((byte[]) key, StandardCharsets.ISO_8859_1),
+                        text -> ((String) text).getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static void writeText(String text, ByteArrayOutputStream out) {
+        for (int i = 0; i < text.length(); i++) {
+            int unit = text.charAt(i) + 1;
+            if (unit >= (THREE_BYTES - TWO_BYTES) << Byte.SIZE) {
+                out.write(THREE_BYTES + (unit >> Short.SIZE));
+                out.write(unit >> Byte.SIZE);
+            } else if (unit >= TWO_BYTES) {
+                out.write(TWO_BYTES + (unit >> Byte.SIZE));
+            }
+            out.write(unit);
+        }
+        out.write(END);
+    }
+
+    private static String readText(ByteBuffer in) {
+        StringBuilder text = new StringBuilder();
+        for (int unit = next(in); unit != END; unit = next(in)) {
+            if (unit >= THREE_BYTES) {
+                unit = (unit - THREE_BYTES) << Short.SIZE | Short.toUnsignedInt(in.getShort());
+            } else if (unit >= TWO_BYTES) {
+                unit = (unit - TWO_BYTES) << Byte.SIZE | next(in);
+            }
+            text.append((char) (unit - 1));
+        }
+        return text.toString();
+    }
+
+    private static int next(ByteBuffer in) {
+        return Byte.toUnsignedInt(in.get());
+    }
+}

@@ -1,0 +1,77 @@
+package dev.quorate.objects.codec;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Makes a record from the components of another version. What these lack gets its default: from a constructor that leaves it out,
+ * or else empty if it is an {@code Optional}.
+ */
+final class RecordMaker {
+    private final Constructor<?> constructor;
+    /** For each parameter, which of the written components it takes; -1 for an empty {@code Optional}. */
+    private final int[] sources;
+
+    /** @param written the names of the other version's components */
+    RecordMaker(RecordCodec<?> codec, List<String> written) {
+        if (Set.copyOf(written).size() < written.size()) {
+            throw new UnfitException("a record is described with two components of one name");
+        }
+        List<RecordComponent> all = List.of(codec.type().getRecordComponents());
+        List<RecordComponent> taken =
+                all.stream().filter(each -> written.contains(Names.of(each))).toList();
+        if (constructor(codec.type(), taken).isEmpty()) {
+            taken = all.stream()
+                    .filter(each -> written.contains(Names.of(each)) || each.getType() == Optional.class)
+                    .toList();
+        }
+        List<RecordComponent> lacking = new ArrayList<>(all);
+        lacking.removeAll(taken);
+        this.constructor = constructor(codec.type(), taken).orElseThrow(() -> noDefault(codec.type(), lacking));
+        this.sources =
+                taken.stream().mapToInt(each -> written.indexOf(Names.of(each))).toArray();
+    }
+
+    private static Optional<Constructor<?>> constructor(Class<?> type, List<RecordComponent> components) {
+        try {
+            Constructor<?> found = type.getDeclaredConstructor(
+                    components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
+            return takes(found, components) ? Optional.of(Access.open(found)) : Optional.empty();
+        } catch (NoSuchMethodException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Some compilers write no generic types for a compact constructor. It is the canonical one, and so it fits. */
+    private static boolean takes(Constructor<?> constructor, List<RecordComponent> components) {
+        return components.size() == constructor.getDeclaringClass().getRecordComponents().length
+                || Arrays.stream(constructor.getParameters())
+                        .map(Parameter::getParameterizedType)
+                        .toList()
+                        .equals(components.stream()
+                                .map(RecordComponent::getGenericType)
+                                .toList());
+    }
+
+    private static UnfitException noDefault(Class<?> type, List<RecordComponent> lacking) {
+        return new UnfitException(type.getSimpleName() + " has no default for "
+                + String.join(
+                        ", ", lacking.stream().map(RecordComponent::getName).toList())
+                + ": add a constructor that takes only the other components, or use Optional");
+    }
+
+    /** @param values of the written components */
+    Object make(Object[] values) {
+        Object[] arguments = new Object[sources.length];
+        for (int i = 0; i < arguments.length; i++) {
+            arguments[i] = sources[i] < 0 ? Optional.empty() : values[sources[i]];
+        }
+        return RecordCodec.create(constructor, arguments);
+    }
+}

@@ -1,0 +1,134 @@
+package dev.quorate.objects.codec;
+
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * A type as it is described in stores and calls. It says how the bytes of a value are laid out, so a version that no longer has the
+ * type can still read them.
+ *
+ * @param labels the names of a record's components, or the constants of an enum
+ * @param parts the types of a record's components, the permitted types of a sealed interface, or the type arguments
+ */
+public record Shape(Kind kind, String name, List<String> labels, List<Shape> parts) {
+    public enum Kind {
+        /** {@code long}, {@code String}, or an enum whose constants are not listed. */
+        SIMPLE("", "", ""),
+        /** {@code Status[OPEN, PAID]} */
+        ENUM("[", ", ", "]"),
+        /** {@code Map<String, Long>} */
+        GENERIC("<", ", ", ">"),
+        /** {@code Order(to String, cents long)} */
+        RECORD("(", ", ", ")"),
+        /** {@code Event{Opened() | Paid(cents long)}} */
+        SEALED("{", " | ", "}");
+
+        final String open;
+        final String separator;
+        final String close;
+
+        Kind(String open, String separator, String close) {
+            this.open = open;
+            this.separator = separator;
+            this.close = close;
+        }
+    }
+
+    /** Throws an {@link UnfitException} if the text is no shape. */
+    public static Shape parse(String text) {
+        return new ShapeParser(text).whole();
+    }
+
+    /** A name with type arguments. */
+    public static Shape generic(String name, List<Shape> arguments) {
+        return new Shape(Kind.GENERIC, name, List.of(), arguments);
+    }
+
+    /** The shape of a codec. Unlike {@link Codec#shape}, it lists the constants of enums. */
+    public static Shape of(Codec<?> codec) {
+        if (codec instanceof Wrapper<?> wrapper) {
+            return of(wrapper.codec());
+        } else if (codec instanceof Nullable<?> nullable) {
+            return of(nullable.codec());
+        } else if (codec instanceof EnumCodec enumeration) {
+            return new Shape(Kind.ENUM, codec.shape(), enumeration.names(), List.of());
+        } else if (codec instanceof RecordCodec<?> record) {
+            return new Shape(Kind.RECORD, Names.of(record.type()), record.names(), ofAll(record.components()));
+        } else if (codec instanceof SealedCodec<?> sealed) {
+            return new Shape(Kind.SEALED, sealed.name(), List.of(), ofAll(sealed.codecs()));
+        } else if (codec instanceof OptionalCodec optional) {
+            return generic(OptionalCodec.NAME, List.of(of(optional.content())));
+        } else if (codec instanceof ContainerCodec<?, ?> container) {
+            return ofContainer(container.name(), container.element());
+        }
+        return new Shape(Kind.SIMPLE, codec.shape(), List.of(), List.of());
+    }
+
+    /** The shape of a collection, or of a map if the elements are entries. */
+    public static Shape ofContainer(String name, Codec<?> elements) {
+        return generic(
+                name,
+                elements instanceof EntryCodec<?, ?> entry
+                        ? List.of(of(entry.key()), of(entry.value()))
+                        : List.of(of(elements)));
+    }
+
+    private static List<Shape> ofAll(List<? extends Codec<?>> codecs) {
+        return codecs.stream().map(Shape::of).toList();
+    }
+
+    /** The same without the constants of enums, as in {@link Codec#shape}. */
+    public Shape withoutConstants() {
+        return kind == Kind.ENUM
+                ? new Shape(Kind.SIMPLE, name, List.of(), List.of())
+                : new Shape(
+                        kind,
+                        name,
+                        labels,
+                        parts.stream().map(Shape::withoutConstants).toList());
+    }
+
+    /**
+     * Whether a client that expects {@code earlier} can read values of this shape as results. It ignores components that it does
+     * not know. It fails only when it meets a new constant or a new permitted type.
+     */
+    public boolean extendsResult(Shape earlier) {
+        Shape now = withoutConstants();
+        Shape then = earlier.withoutConstants();
+        if (now.kind != then.kind || !now.name.equals(then.name)) {
+            return false;
+        } else if (now.kind == Kind.GENERIC && now.parts.size() != then.parts.size()) {
+            return false;
+        }
+        for (int i = 0; i < then.parts.size(); i++) {
+            int counterpart =
+                    switch (now.kind) {
+                        case RECORD -> now.labels.indexOf(then.labels.get(i));
+                        case SEALED -> now.partNames().indexOf(then.parts.get(i).name);
+                        default -> i;
+                    };
+            if (counterpart < 0
+                    ? now.kind == Kind.RECORD
+                    : !now.parts.get(counterpart).extendsResult(then.parts.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<String> partNames() {
+        return parts.stream().map(Shape::name).toList();
+    }
+
+    @Override
+    public String toString() {
+        StringJoiner text = new StringJoiner(kind.separator, name + kind.open, kind.close);
+        if (kind == Kind.ENUM) {
+            labels.forEach(text::add);
+        }
+        for (int i = 0; i < parts.size(); i++) {
+            text.add((kind == Kind.RECORD ? labels.get(i) + " " : "") + parts.get(i));
+        }
+        return text.toString();
+    }
+}

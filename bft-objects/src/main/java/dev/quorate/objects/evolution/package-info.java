@@ -1,0 +1,6 @@
+/**
+ * Annotations that tell a new version of a replicated object how it differs from earlier ones. Additions need none.
+ *
+ * <p>API level: stable.
+ */
+package dev.quorate.objects.evolution;
