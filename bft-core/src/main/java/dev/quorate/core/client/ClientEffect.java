@@ -1,6 +1,7 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Result;
@@ -20,6 +21,9 @@ public sealed interface ClientEffect {
 
     /** An invocation ended with the result that {@code f+1} replicas sent. */
     record Complete(long ticket, Result result) implements ClientEffect {}
+
+    /** A watch ended with what enough replicas reported. */
+    record Watched(long ticket, MapChanges changes) implements ClientEffect {}
 
     /** An invocation ended without a result. */
     record Fail(long ticket, InvocationException.Reason reason) implements ClientEffect {}

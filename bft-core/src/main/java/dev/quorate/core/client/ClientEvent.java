@@ -1,15 +1,19 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +47,21 @@ public sealed interface ClientEvent {
      * @param checker the configuration with which it will be checked; empty for as many earlier ones as possible
      */
     record Prove(long ticket, ProofQuery query, Optional<ClusterConfig> checker) implements ClientEvent {}
+
+    /**
+     * The caller wants the changes in a range. It ends with {@link ClientEffect.Watched}, or fails like an {@link Invoke}.
+     *
+     * @param ticket at least 1
+     * @param after empty to get only a position
+     * @param longest how long to wait for a change
+     */
+    record Watch(long ticket, KeyRange range, Optional<SequenceNumber> after, Duration longest)
+            implements ClientEvent {}
+
+    /** The caller does not wait for a {@link Watch} any more. */
+    record CancelWatch(long ticket) implements ClientEvent {}
+
+    record WatchReplyReceived(Verified<WatchReply> reply) implements ClientEvent {}
 
     record ProofReplyReceived(Verified<ProofReply> reply) implements ClientEvent {}
 

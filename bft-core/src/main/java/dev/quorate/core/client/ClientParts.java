@@ -15,6 +15,11 @@ public class ClientParts {
         return quorums.fastRead();
     }
 
+    /** How many replicas have to report the same changes to a watch. */
+    protected int watchQuorum(QuorumSystem quorums) {
+        return quorums.weak();
+    }
+
     /** Whether two replicas agree about a read. Equal results alone are not enough: a value may come back. */
     protected boolean agree(ReadReply one, ReadReply other) {
         return one.stamp().equals(other.stamp())

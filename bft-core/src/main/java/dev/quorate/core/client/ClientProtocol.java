@@ -87,6 +87,7 @@ public final class ClientProtocol {
     private final Set<ReplicaId> disconnected = new TreeSet<>();
 
     private final PendingProofs proofs = new PendingProofs(disconnected);
+    private final PendingWatches watches;
 
     /** The id that the client proposes, or the one that it uses. */
     private long session;
@@ -113,6 +114,7 @@ public final class ClientProtocol {
         this.self = self;
         this.session = session;
         this.parts = parts;
+        this.watches = new PendingWatches(self, session);
         configure(config, sealer);
         this.accepted = new AcceptedResults(maxOutstanding);
     }
@@ -126,6 +128,7 @@ public final class ClientProtocol {
         replyQuorum = parts.requestQuorum(quorums, fastReads);
         reads = new PendingReads(config, self, session, by, parts, disconnected);
         proofs.configure(config, by);
+        watches.configure(config, by, parts.watchQuorum(quorums), replyQuorum);
         sealer = by;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
         retryMillis = config.limits().get(Limit.CLIENT_RETRY);
@@ -146,6 +149,7 @@ public final class ClientProtocol {
         startWaiting(); // The new configuration may allow more outstanding requests.
         unanswered.forEach(read -> order(read, effects));
         proofs.startOver(effects);
+        watches.startOver(effects);
     }
 
     /** The view in which the client believes the replicas to be. */
@@ -169,6 +173,12 @@ public final class ClientProtocol {
             prove(prove, effects);
         } else if (event instanceof ClientEvent.ProofReplyReceived received) {
             proofs.receive(received.reply().message(), effects);
+        } else if (event instanceof ClientEvent.Watch watch) {
+            watches.start(watch, effects);
+        } else if (event instanceof ClientEvent.CancelWatch cancel) {
+            watches.cancel(cancel.ticket(), effects);
+        } else if (event instanceof ClientEvent.WatchReplyReceived received) {
+            watches.receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.ReplyReceived received) {
             receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.ReadReplyReceived received) {
@@ -176,6 +186,7 @@ public final class ClientProtocol {
         } else if (event instanceof ClientEvent.Connected connected) {
             disconnected.remove(connected.replica());
             proofs.onChannelChanged(connected.replica(), effects);
+            watches.onConnected(connected.replica(), effects);
         } else if (event instanceof ClientEvent.Disconnected lost) {
             disconnect(lost.replica(), effects);
         } else if (event instanceof ClientEvent.EpochBegan next) {
@@ -195,6 +206,8 @@ public final class ClientProtocol {
             case DEADLINE -> giveUp(timer.number(), effects);
             case READ -> reads.expired(timer.number(), effects).ifPresent(failed -> order(failed, effects));
             case PROOF -> proofs.onTimer(timer.number(), effects);
+            case WATCH -> watches.onRetry(timer.number(), effects);
+            case WATCH_END -> watches.onWaitOver(timer.number(), effects);
             case SAMPLE -> {
                 sampleNext = true;
                 samplingStarted = false;

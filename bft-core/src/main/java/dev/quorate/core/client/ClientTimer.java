@@ -3,7 +3,7 @@ package dev.quorate.core.client;
 /**
  * A timer of a client, named by what it was started for.
  *
- * @param number the request, invocation or read, depending on the kind
+ * @param number the request, invocation, read or watch, depending on the kind
  */
 public record ClientTimer(Kind kind, long number) {
     /** What a client waits for. */
@@ -17,6 +17,10 @@ public record ClientTimer(Kind kind, long number) {
         /** Time to ask the next replica for the proof of that invocation. */
         PROOF,
         /** Time to send a request to all replicas from the start once more; number 0. */
-        SAMPLE
+        SAMPLE,
+        /** Time to repeat the watch with that ticket where it is needed. */
+        WATCH,
+        /** The watch with that ticket has waited as long as its caller wants. */
+        WATCH_END
     }
 }

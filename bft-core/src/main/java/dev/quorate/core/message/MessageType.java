@@ -40,7 +40,9 @@ public enum MessageType {
     RESULTS(34, Sender.REPLICA, Proof.CHANNEL),
     REQ_CHECKPOINT(35, Sender.REPLICA, Proof.CHANNEL),
     FETCH_PROOF(36, Sender.CLIENT, Proof.CHANNEL),
-    PROOF_REPLY(37, Sender.REPLICA, Proof.CHANNEL);
+    PROOF_REPLY(37, Sender.REPLICA, Proof.CHANNEL),
+    WATCH(38, Sender.CLIENT, Proof.CHANNEL),
+    WATCH_REPLY(39, Sender.REPLICA, Proof.CHANNEL);
 
     /** Who sends a type of message. */
     public enum Sender {

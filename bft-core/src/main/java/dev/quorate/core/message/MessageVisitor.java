@@ -44,6 +44,10 @@ public interface MessageVisitor<R> {
 
     R visit(ProofReply proofReply);
 
+    R visit(Watch watch);
+
+    R visit(WatchReply watchReply);
+
     R visit(Stable stable);
 
     R visit(MinPrepare prepare);

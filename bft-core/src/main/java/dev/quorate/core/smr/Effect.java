@@ -13,6 +13,7 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Watch;
 import dev.quorate.core.proof.ProofDraft;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
@@ -86,6 +87,17 @@ public sealed interface Effect {
 
     /** Let the service read, after everything that was given to it before. */
     record Read(RequestId read, Bytes operation) implements ForService {}
+
+    /**
+     * Let the service answer watches of one client, after everything that was given to it before. Report {@link Event.ChangesRead}.
+     *
+     * @param allowance once the answers have cost so many bytes, the remaining watches are left out
+     */
+    record ReadChanges(ClientId client, List<Watch> watches, long allowance) implements ForService {
+        public ReadChanges {
+            watches = List.copyOf(watches);
+        }
+    }
 
     /** Let the service predict the external inputs of these operations, which the primary is about to propose. */
     record Predict(SequenceNumber sequenceNumber, View view, List<Operation> operations) implements ForService {

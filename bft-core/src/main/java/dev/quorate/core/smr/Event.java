@@ -1,13 +1,16 @@
 package dev.quorate.core.smr;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.NodeImport;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -138,8 +141,14 @@ public sealed interface Event {
     /**
      * The service executed what {@link Effect.Execute} asked for; one result for each operation. Where the results are large,
      * they come in several of these events, in the order of the operations.
+     *
+     * @param changed what the whole batch has changed in the service's map; only in its last event
      */
-    record Executed(SequenceNumber sequenceNumber, List<Result> results) implements Event {
+    record Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed) implements Event {
+        public Executed(SequenceNumber sequenceNumber, List<Result> results) {
+            this(sequenceNumber, results, ChangedKeys.NONE);
+        }
+
         public Executed {
             results = List.copyOf(results);
         }
@@ -151,6 +160,17 @@ public sealed interface Event {
      * @param stamp see {@link dev.quorate.core.message.ReadReply}
      */
     record ReadDone(RequestId read, SequenceNumber stamp, Result result) implements Event {}
+
+    /**
+     * The answers to the first watches of an {@link Effect.ReadChanges}, in their order.
+     *
+     * @param cost of all of them, in bytes
+     */
+    record ChangesRead(ClientId client, List<WatchReply.Content> answers, long cost) implements Event {
+        public ChangesRead {
+            answers = List.copyOf(answers);
+        }
+    }
 
     /** The answer to {@link Effect.MakeProof}: see {@link dev.quorate.core.message.ProofReply}. */
     record ProofMade(RequestId fetch, Result result) implements Event {}

@@ -121,6 +121,8 @@ final class MessageCodec {
                 case READ -> read(envelope.sender(), Wire.Read.parseFrom(payload));
                 case READ_REPLY -> readReply(envelope.sender(), Wire.ReadReply.parseFrom(payload));
                 case FETCH_PROOF -> ProofCodec.fetch(envelope.sender(), Wire.FetchProof.parseFrom(payload));
+                case WATCH -> WatchCodec.watch(envelope.sender(), Wire.Watch.parseFrom(payload));
+                case WATCH_REPLY -> WatchCodec.reply(envelope.sender(), Wire.WatchReply.parseFrom(payload));
                 case PROOF_REPLY -> ProofCodec.reply(envelope.sender(), Wire.ProofReply.parseFrom(payload));
                 case PRE_PREPARE -> prePrepare(envelope.sender(), Wire.Vote.parseFrom(payload));
                 case PREPARE -> prepare(envelope.sender(), Wire.Vote.parseFrom(payload));

@@ -11,6 +11,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.map.ChangeHistory;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -360,7 +361,8 @@ public final class MessageValidator {
                     case REQUEST, READ -> config.limits().get(Limit.MAX_OPERATION_BYTES);
                     case REPLY, READ_REPLY -> config.limits().get(Limit.MAX_RESULT_BYTES);
                     case INSPECTION, MIN_NEW_VIEW, MIN_STATUS -> sizes.numbers();
-                    case FETCH_PROOF -> 2 * ProofQuery.MAX_BOUND_BYTES;
+                    case WATCH_REPLY -> ChangeHistory.MAX_ANSWER_BYTES;
+                    case FETCH_PROOF, WATCH -> 2 * ProofQuery.MAX_BOUND_BYTES;
                     case PROOF_REPLY -> StateProof.MAX_BYTES;
                     case MIN_BEGIN -> sizes.beginning();
                     case MIN_PAST -> sizes.past();

@@ -46,6 +46,8 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.message.ViewChange;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.wire.proto.Wire;
 import dev.quorate.crypto.Digest;
@@ -93,6 +95,16 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
     @Override
     public MessageLite visit(ProofReply reply) {
         return ProofCodec.write(reply);
+    }
+
+    @Override
+    public MessageLite visit(Watch watch) {
+        return WatchCodec.write(watch);
+    }
+
+    @Override
+    public MessageLite visit(WatchReply reply) {
+        return WatchCodec.write(reply);
     }
 
     @Override

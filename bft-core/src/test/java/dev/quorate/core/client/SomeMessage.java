@@ -1,6 +1,7 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -50,6 +51,8 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.message.ViewChange;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -96,6 +99,8 @@ final class SomeMessage {
             case STATUS -> new Status(REPLICA, View.ZERO, false, ONE, ONE);
             case INSPECT -> new Inspect(CLIENT, 1);
             case FETCH_PROOF -> new FetchProof(ID, ProofQuery.key(Bytes.EMPTY), ONE, 0);
+            case WATCH -> new Watch(ID, Watch.Kind.HOLD, KeyRange.key(Bytes.EMPTY), ONE);
+            case WATCH_REPLY -> new WatchReply(REPLICA, ID, new WatchReply.Overloaded());
             case PROOF_REPLY -> new ProofReply(REPLICA, ID, Result.ok(Bytes.EMPTY));
             case INSPECTION -> new Inspection(REPLICA, 1, status());
             case REJOIN -> new Rejoin(REPLICA, 1, 0, Bytes.wrap(new byte[Rejoin.NONCE_BYTES]), Bytes.EMPTY);

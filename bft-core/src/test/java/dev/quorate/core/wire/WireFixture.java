@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
@@ -67,6 +69,8 @@ import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.message.ViewChange;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.pbft.PbftRules;
 import dev.quorate.core.storage.Durability;
@@ -142,6 +146,18 @@ final class WireFixture {
                 new FetchProof(
                         REQUEST_ID, new ProofQuery(text("a"), Optional.of(text("b")), 100), new SequenceNumber(256), 2),
                 new ProofReply(replica(1), REQUEST_ID, Result.ok(text("proof"))),
+                new Watch(REQUEST_ID, Watch.Kind.POLL, KeyRange.withPrefix(text("a")), new SequenceNumber(256)),
+                new WatchReply(
+                        replica(1),
+                        REQUEST_ID,
+                        new WatchReply.Report(
+                                new SequenceNumber(256),
+                                List.of(
+                                        new MapChanges.Change(
+                                                new SequenceNumber(257), text("a"), Optional.of(text("value"))),
+                                        new MapChanges.Change(new SequenceNumber(258), text("ab"), Optional.empty())),
+                                new SequenceNumber(259),
+                                new SequenceNumber(300))),
                 new Stable(replica(2), viewChange(2, 5).stable()),
                 minPrepare(batch(request(0, 1, "a"))),
                 new MinCommit(

@@ -1,6 +1,8 @@
 package dev.quorate.core.wire;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapStatistics;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
@@ -38,6 +40,8 @@ import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -121,6 +125,15 @@ final class WireGenerators {
                                 sequenceNumbers(),
                                 Arbitraries.longs().between(0, Integer.MAX_VALUE))
                         .as(FetchProof::new);
+            case WATCH ->
+                Combinators.combine(
+                                requestIds(),
+                                Arbitraries.of(Watch.Kind.class),
+                                queries().map(query -> new KeyRange(query.from(), query.to())),
+                                sequenceNumbers())
+                        .as(Watch::new);
+            case WATCH_REPLY ->
+                Combinators.combine(replicas(), requestIds(), watchAnswers()).as(WatchReply::new);
             case PROOF_REPLY ->
                 Combinators.combine(replicas(), requestIds(), results()).as(ProofReply::new);
             case REJOIN ->
@@ -279,5 +292,15 @@ final class WireGenerators {
 
     private static Arbitrary<Bytes> bytes(int max) {
         return Arbitraries.bytes().array(byte[].class).ofMaxSize(max).map(Bytes::copyOf);
+    }
+
+    private static Arbitrary<WatchReply.Content> watchAnswers() {
+        SequenceNumber at = new SequenceNumber(7);
+        Arbitrary<WatchReply.Content> reports = Combinators.combine(
+                        bytes(20), bytes(20).optional(), sequenceNumbers())
+                .as((key, value, executed) -> new WatchReply.Report(
+                        SequenceNumber.ZERO, List.of(new MapChanges.Change(at, key, value)), at, executed));
+        return Arbitraries.oneOf(
+                reports, bytes(20).map(WatchReply.Refusal::new), Arbitraries.just(new WatchReply.Overloaded()));
     }
 }

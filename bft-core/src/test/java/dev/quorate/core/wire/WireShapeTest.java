@@ -49,6 +49,8 @@ class WireShapeTest {
                     case READ_REPLY -> Wire.ReadReply.getDescriptor();
                     case INSPECT -> Wire.Inspect.getDescriptor();
                     case FETCH_PROOF -> Wire.FetchProof.getDescriptor();
+                    case WATCH -> Wire.Watch.getDescriptor();
+                    case WATCH_REPLY -> Wire.WatchReply.getDescriptor();
                     case PROOF_REPLY -> Wire.ProofReply.getDescriptor();
                     case INSPECTION -> Wire.Inspection.getDescriptor();
                     case REJOIN -> Wire.Rejoin.getDescriptor();

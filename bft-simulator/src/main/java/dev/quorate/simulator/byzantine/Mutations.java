@@ -38,6 +38,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.message.ViewChange;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.kernel.Randomness;
@@ -132,6 +133,8 @@ final class Mutations {
                     : new ReadReply(sender, r.read(), r.stamp(), Answer.whole(wrong(r.answer(), random)));
         } else if (message instanceof ProofReply p) {
             return new ProofReply(sender, p.fetch(), wrong(p.result(), random));
+        } else if (message instanceof WatchReply w) {
+            return new WatchReply(sender, w.watch(), WatchLies.wrong(w.content(), random));
         } else if (message instanceof MinPrepare p) {
             return switch (random.below(3)) {
                 case 0 ->
@@ -217,6 +220,8 @@ final class Mutations {
             return new ReadReply(sender, r.read(), r.stamp(), r.answer());
         } else if (message instanceof ProofReply p) {
             return new ProofReply(sender, p.fetch(), p.result());
+        } else if (message instanceof WatchReply w) {
+            return new WatchReply(sender, w.watch(), w.content());
         } else if (message instanceof Stable s) {
             return new Stable(sender, s.certificate());
         } else if (message instanceof MinPrepare p) {

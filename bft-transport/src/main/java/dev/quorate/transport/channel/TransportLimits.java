@@ -5,6 +5,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.message.Watch;
 import java.time.Duration;
 
 /**
@@ -86,11 +87,14 @@ public record TransportLimits(
         int piece = limits.get(Limit.MAX_FRAME_BYTES);
         int request =
                 Math.max(limits.get(Limit.MAX_OPERATION_BYTES), 2 * ProofQuery.MAX_BOUND_BYTES) + SMALL_FRAME_BYTES;
-        // A client gets proofs and HANDOVERs, too.
+        // A client gets proofs and HANDOVERs, too. The answer to a watch is smaller than the largest proof.
         int other = Math.max(StateProof.MAX_BYTES, cluster.sizes().handover());
         int reply = Math.max(limits.get(Limit.MAX_RESULT_BYTES), other) + SMALL_FRAME_BYTES;
         // Twice what one session may have outstanding: a request, and its retransmission.
         int frames = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
+        // The same for watches, which are repeated or answered all at once.
+        int outgoing = frames + 2 * Watch.MAX_PER_SESSION;
+        long watches = Watch.MAX_PER_SESSION * (2L * ProofQuery.MAX_BOUND_BYTES + SMALL_FRAME_BYTES);
         // All of them, however large: the client holds them anyway, and what is dropped waits for its retransmission.
         long underWay = (long) limits.get(Limit.REQUESTS_PER_SESSION) * (Integer.BYTES + request);
         return new TransportLimits(
@@ -116,8 +120,8 @@ public record TransportLimits(
                         6L * ordinary + 2L * largest,
                         REPLICA_FRAMES,
                         3L * ordinary + largest),
-                new ChannelLimits(request, request, reply, frames, queue(reply), frames, queue(request)),
-                new ChannelLimits(reply, reply, request, frames, underWay, frames, queue(reply)));
+                new ChannelLimits(request, request, reply, outgoing, queue(reply), frames, queue(request)),
+                new ChannelLimits(reply, reply, request, outgoing, underWay + watches, frames, queue(reply)));
     }
 
     /** A client whose connections all died finds out, dials again and gets its answer before it gives up. */

@@ -5,12 +5,15 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
@@ -25,6 +28,7 @@ import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -36,6 +40,7 @@ import dev.quorate.transport.channel.Receiver;
 import dev.quorate.transport.channel.Rejections;
 import dev.quorate.transport.report.FaultyPeers;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -45,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -78,6 +84,7 @@ final class ClientDriver {
     private final Map<Long, Verified<Request>> underWay = new TreeMap<>();
 
     private final Map<ClientTimer, Future<?>> timers = new HashMap<>();
+    private final OpenWatches watches = new OpenWatches();
     private final AwaitedChanges changes = new AwaitedChanges();
 
     private Future<?> asking;
@@ -189,6 +196,25 @@ final class ClientDriver {
         start(encoded, ticket -> handleNext(new ClientEvent.Prove(ticket, query, checker)));
     }
 
+    /** @param ifOpen runs a task on the event loop, unless the client is closed */
+    void watch(
+            KeyRange range,
+            Optional<SequenceNumber> after,
+            Duration wait,
+            CompletableFuture<MapChanges> result,
+            Executor ifOpen) {
+        if (closed.isPresent()) {
+            result.completeExceptionally(closed.get());
+            return;
+        }
+        long ticket = ++lastTicket;
+        watches.add(ticket, result);
+        handleNext(new ClientEvent.Watch(ticket, range, after, wait));
+        // The caller may cancel the future, or complete it in another way.
+        CompletableFuture<MapChanges> unused = result.whenComplete((told, failure) -> ifOpen.execute(
+                () -> watches.take(ticket).ifPresent(open -> handle(new ClientEvent.CancelWatch(ticket)))));
+    }
+
     /** Handles an event after all earlier invocations. */
     private void handleNext(ClientEvent event) {
         startGathered();
@@ -238,6 +264,7 @@ final class ClientDriver {
         Map<Long, CompletableFuture<byte[]>> open = new TreeMap<>(invocations);
         invocations.clear();
         open.values().forEach(result -> result.completeExceptionally(why));
+        watches.failAll(why);
         cancel(asking);
         changes.fail(why);
     }
@@ -329,6 +356,8 @@ final class ClientDriver {
             handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
         } else if (message.message() instanceof ProofReply) {
             handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
+        } else if (message.message() instanceof WatchReply) {
+            handle(new ClientEvent.WatchReplyReceived(message.as(WatchReply.class)));
         } else if (message.message() instanceof Handover handover) {
             guard(() -> follow(handover));
         } else if (message.message() instanceof Inspection inspection) {
@@ -376,6 +405,8 @@ final class ClientDriver {
             }
         } else if (effect instanceof ClientEffect.Complete complete) {
             complete(complete.ticket(), complete.result());
+        } else if (effect instanceof ClientEffect.Watched watched) {
+            watches.take(watched.ticket()).ifPresent(watch -> watch.complete(watched.changes()));
         } else if (effect instanceof ClientEffect.Fail fail) {
             fail(fail.ticket(), fail.reason());
         } else if (effect instanceof ClientEffect.Contradicted lie) {
@@ -413,6 +444,7 @@ final class ClientDriver {
     }
 
     private void complete(long ticket, Result result) {
+        watches.take(ticket).ifPresent(watch -> watch.completeExceptionally(Failures.of(result)));
         CompletableFuture<byte[]> invocation = invocations.remove(ticket);
         if (invocation == null) {
             return;
@@ -425,10 +457,14 @@ final class ClientDriver {
     }
 
     private void fail(long ticket, InvocationException.Reason reason) {
+        Optional<String> refused = reason == Reason.TIMEOUT ? dialers.refusals() : Optional.empty();
+        Optional<InvocationException> notConnected = refused.map(Failures::notConnected);
+        watches.take(ticket)
+                .ifPresent(
+                        watch -> watch.completeExceptionally(notConnected.orElseGet(() -> Failures.ofWatch(reason))));
         CompletableFuture<byte[]> invocation = invocations.remove(ticket);
         if (invocation != null) {
-            Optional<String> refused = reason == Reason.TIMEOUT ? dialers.refusals() : Optional.empty();
-            invocation.completeExceptionally(refused.map(Failures::notConnected).orElseGet(() -> Failures.of(reason)));
+            invocation.completeExceptionally(notConnected.orElseGet(() -> Failures.of(reason)));
         }
     }
 }

@@ -6,11 +6,14 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Identity;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.message.Handover;
@@ -27,6 +30,7 @@ import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.channel.TransportLimits;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -44,6 +48,11 @@ import java.util.function.Function;
 /** A client in production: hands over from the application's threads to the client's event loop. Thread-safe. */
 public final class ClientRuntime implements BftClient {
     private static final long STOP_TIMEOUT_MILLIS = 2000;
+    /** A longer wait would overflow a timer. */
+    private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
+    /** Messages cannot carry a much higher position, and no cluster reaches this one. */
+    private static final SequenceNumber HIGHEST_POSITION = new SequenceNumber(1L << 60);
+
     private static final AtomicLong LAST_SESSION = new AtomicLong();
 
     private final ClientThreads threads;
@@ -193,6 +202,31 @@ public final class ClientRuntime implements BftClient {
         } catch (InvalidProofException e) {
             proof.completeExceptionally(new IllegalStateException("a verified proof cannot be decoded", e));
         }
+    }
+
+    @Override
+    public CompletableFuture<MapChanges> watch(KeyRange range) {
+        return startWatch(range, Optional.empty(), Duration.ZERO);
+    }
+
+    @Override
+    public CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
+        if (wait.isNegative()) {
+            throw new IllegalArgumentException("the wait must not be negative, but is " + wait);
+        } else if (after.isAfter(HIGHEST_POSITION)) {
+            throw new IllegalArgumentException(
+                    "no cluster reaches position " + after.value() + ": pass one that a watch returned");
+        }
+        return startWatch(range, Optional.of(after), wait.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : wait);
+    }
+
+    private CompletableFuture<MapChanges> startWatch(KeyRange range, Optional<SequenceNumber> after, Duration wait) {
+        Objects.requireNonNull(range, "range");
+        CompletableFuture<MapChanges> result = new CompletableFuture<>();
+        if (!run(() -> driver.watch(range, after, wait, result, this::run))) {
+            result.completeExceptionally(Failures.of(Reason.CLOSED));
+        }
+        return result;
     }
 
     @Override

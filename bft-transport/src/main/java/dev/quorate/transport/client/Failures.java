@@ -4,6 +4,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Watch;
 
 /** What the caller of a client is told when an invocation has no result. */
 final class Failures {
@@ -26,6 +27,17 @@ final class Failures {
                 new InvocationException(Reason.TIMEOUT, message(Reason.TIMEOUT) + ". Not connected: " + refusals);
         failure.initCause(new ConfigException(refusals));
         return failure;
+    }
+
+    /** A watch has ended without an answer. */
+    static InvocationException ofWatch(Reason reason) {
+        return new InvocationException(
+                reason,
+                reason == Reason.OVERLOADED
+                        ? "too many watches are open: a client object may have " + Watch.MAX_PER_SESSION + ", a key "
+                                + Watch.MAX_PER_CLIENT + ", and fewer if the replicas hold many for others."
+                                + " Cancel some, or watch one range instead of many keys"
+                        : "not enough replicas answered the watch in time: watch again from the same position");
     }
 
     /** The client has ended, since its state may be wrong. */

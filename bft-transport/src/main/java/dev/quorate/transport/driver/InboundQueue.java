@@ -7,6 +7,7 @@ import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
@@ -184,6 +185,7 @@ final class InboundQueue implements Receiver {
     private boolean isForReplicas(Message message) {
         return !(message instanceof Reply
                 || message instanceof ProofReply
+                || message instanceof WatchReply
                 || message instanceof Inspection
                 || (message instanceof Inspect && fromReplica));
     }

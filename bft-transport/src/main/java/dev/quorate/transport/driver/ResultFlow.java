@@ -41,6 +41,8 @@ final class ResultFlow implements Consumer<Event> {
             results = executed.results();
         } else if (event instanceof Event.ReadDone read) {
             results = List.of(read.result());
+        } else if (event instanceof Event.ChangesRead read) {
+            return read.cost();
         }
         return results.stream().mapToLong(result -> result.value().length()).sum();
     }

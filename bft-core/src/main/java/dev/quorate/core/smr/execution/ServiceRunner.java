@@ -9,6 +9,7 @@ import dev.quorate.core.PredictingService;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.message.RequestId;
@@ -79,7 +80,7 @@ public final class ServiceRunner {
     // --- operations
 
     /**
-     * Carries out an execution, a read, a prediction or a judgement.
+     * Carries out an execution, a read, a watch, a prediction or a judgement.
      *
      * @param first gets what precedes the answer: {@linkplain #execute(Effect.Execute, Consumer) early results}, or the report of damage
      * @throws IOException if the map's store has failed
@@ -108,6 +109,8 @@ public final class ServiceRunner {
     private Event answerTo(Effect.ForService question) {
         if (question instanceof Effect.Read read) {
             return read(read);
+        } else if (question instanceof Effect.ReadChanges watches) {
+            return ChangeReader.read(map, watches, executed);
         } else if (question instanceof Effect.Predict predict) {
             return predict(predict);
         }
@@ -146,7 +149,10 @@ public final class ServiceRunner {
             bytes += result.value().length();
         }
         executed = effect.sequenceNumber();
-        return new Event.Executed(executed, results);
+        return new Event.Executed(
+                executed,
+                results,
+                map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE));
     }
 
     private Result execute(Operation operation) {

@@ -18,6 +18,7 @@ import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
+import dev.quorate.core.message.Watch;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
@@ -183,6 +184,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
                 parts.restored();
                 onMended();
             }
+            parts.watches.onInstalled();
             parts.backlog.ask(); // Perhaps the others still have what follows.
             fetchStateIfNeeded(false);
         } else if (event instanceof Event.TimerFired fired) {
@@ -220,10 +222,12 @@ public abstract class BaseReplica implements ReplicaProtocol {
         }
     }
 
-    /** The store of the service's map has answered. */
+    /** The service's map, or its store, has answered. */
     private void onMapEvent(Event event) {
         if (event instanceof Event.NodesRead read) {
             parts.stateSource.onRead(read);
+        } else if (event instanceof Event.ChangesRead read) {
+            parts.watches.onRead(read);
         } else if (event instanceof Event.NodesImported imported) {
             parts.stateTransfer.onImported(imported);
         } else if (event instanceof Event.Scrubbed) {
@@ -249,6 +253,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
             case REJOIN -> parts.rejoins.onRejoin(received.as(Rejoin.class));
             case READ -> parts.fastReads.onRead(received.as(Read.class));
             case FETCH_PROOF -> parts.proofSource.onFetch(received.as(FetchProof.class));
+            case WATCH -> parts.watches.onWatch(received.as(Watch.class));
             default -> receive(received);
         }
     }

@@ -23,6 +23,7 @@ import dev.quorate.core.smr.execution.Backlog;
 import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.FastReads;
+import dev.quorate.core.smr.execution.HeldWatches;
 import dev.quorate.core.smr.execution.Rejoins;
 import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.request.Replies;
@@ -63,6 +64,7 @@ public final class ReplicaParts {
     public final StateSource stateSource;
     public final FastReads fastReads;
     final ProofSource proofSource;
+    final HeldWatches watches;
     final Filling filling;
     final MapUpkeep mapUpkeep;
     final ReplayCheck replayCheck;
@@ -125,6 +127,7 @@ public final class ReplicaParts {
         mapUpkeep = new MapUpkeep(checkpoints, stateTransfer, effects);
         fastReads = new FastReads(config, replies, execution, effects, this::mode);
         proofSource = new ProofSource(config, self, sealer, checkpoints, effects);
+        watches = new HeldWatches(self, limits, sealer, execution, effects, checkpoints::hasDiverged);
         filling = new Filling(limits, window, execution);
         replayCheck = new ReplayCheck(self, sealer, window, effects);
         judge = new PrimaryJudge(self, quorums, limits, synchronizer, window, pool);
@@ -207,6 +210,7 @@ public final class ReplicaParts {
                 .ifPresent(table -> checkpoints.begin(executed.sequenceNumber(), table));
         if (execution.executed().equals(executed.sequenceNumber())) {
             synchronizer.onProgress();
+            watches.onExecuted(executed.sequenceNumber(), executed.changed());
         }
     }
 
@@ -260,6 +264,7 @@ public final class ReplicaParts {
             passOnRejoins();
         }
         replies.onTick();
+        watches.onTick();
         rejoins.onTick();
         filling.onTick();
         judge.judge(new PrimaryJudge.Progress(

@@ -32,6 +32,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -83,7 +84,7 @@ public final class Grammar {
         }
         return switch (type) {
             case REQUEST -> request();
-            case READ, FETCH_PROOF, INSPECT, INSPECTION -> choices.pick(parts.known(type, Message.class));
+            case READ, FETCH_PROOF, WATCH, INSPECT, INSPECTION -> choices.pick(parts.known(type, Message.class));
             case MIN_PAST -> minBft.past();
             default -> parts.seal(message(type));
         };
@@ -121,7 +122,8 @@ public final class Grammar {
             case REPLY -> reply();
             case READ_REPLY -> readReply();
             case PROOF_REPLY -> proofReply();
-            case REQUEST, READ, FETCH_PROOF, INSPECT, INSPECTION, MIN_PAST ->
+            case WATCH_REPLY -> watchReply();
+            case REQUEST, READ, FETCH_PROOF, WATCH, INSPECT, INSPECTION, MIN_PAST ->
                 throw new IllegalArgumentException(type + " is passed on, not sealed");
         };
     }
@@ -276,6 +278,13 @@ public final class Grammar {
                 .distinct()
                 .toList());
         return new ProofReply(parts.sender(), request, result);
+    }
+
+    /** Claims that a range has not changed up to some position. */
+    private WatchReply watchReply() {
+        RequestId watch = choices.pick(proposals.requests()).message().id();
+        SequenceNumber at = parts.position();
+        return new WatchReply(parts.sender(), watch, new WatchReply.Report(SequenceNumber.ZERO, List.of(), at, at));
     }
 
     /** What another replica has answered, or something that none has. */

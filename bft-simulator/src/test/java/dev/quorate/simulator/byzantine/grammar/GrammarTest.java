@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 /** Replica 1 has seen two runs of a small world, and leads view 1. */
 final class GrammarTest {
     private static final ReplicaId LIAR = new ReplicaId(1);
-    private static final Set<MessageType> ONLY_PASSED_ON =
-            EnumSet.of(MessageType.READ, MessageType.FETCH_PROOF, MessageType.INSPECT, MessageType.INSPECTION);
+    private static final Set<MessageType> ONLY_PASSED_ON = EnumSet.of(
+            MessageType.READ, MessageType.FETCH_PROOF, MessageType.WATCH, MessageType.INSPECT, MessageType.INSPECTION);
 
     private final List<Verified<? extends Message>> seen = new ArrayList<>();
     private World cluster;

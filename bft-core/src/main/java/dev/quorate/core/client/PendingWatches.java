@@ -1,0 +1,336 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.Limit;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Verified;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The watches that a client has open. Each has a cursor: the position up to which its range is known not to have changed.
+ *
+ * <ol>
+ *   <li>The client believes the longest history on which {@code f+1} replicas {@linkplain WatchReports#agreed agree}. If it has
+ *       changes, the watch ends. Otherwise the cursor moves.
+ *   <li>It names only positions that as many replicas have executed as a result needs. So a later fast read is not older.
+ *   <li>The watch is stuck if {@code n-f} replicas are beyond the cursor, but do not agree. That is a gap if all replicas are beyond
+ *       it, or if the watch is still stuck one retry after asking again. The others may be faulty, so it cannot wait for them.
+ *   <li>A refusal counts if {@code n-f} replicas refuse, since a replica that lags judges by an old state.
+ *   <li>Each retry repeats the WATCH to the replicas that are not known to hold it. Now and then it goes to all, as a renewal.
+ * </ol>
+ *
+ * <p>Bounds: {@value Watch#MAX_PER_SESSION} watches, with {@value #MAX_BYTES_PER_REPLICA} bytes of changes from each replica.
+ */
+final class PendingWatches {
+    static final int MAX_BYTES_PER_REPLICA = 8 << 20;
+
+    /** How often a watch is renewed in the time for which a replica holds it, and before the client's timeout. */
+    private static final int RENEWALS = 4;
+
+    private static final class Open {
+        private final ClientEvent.Watch wish;
+        private final WatchReports reports = new WatchReports();
+        private final Map<ReplicaId, WatchReply.Content> refusals = new TreeMap<>();
+
+        /** The replicas that have reported since they were last asked, and have not ended the watch with a change. */
+        private final Set<ReplicaId> quiet = new TreeSet<>();
+
+        /** The replicas that have reported since {@link #silentRetries} was reset. */
+        private final Set<ReplicaId> heard = new TreeSet<>();
+
+        private Watch.Kind kind;
+        private SequenceNumber cursor;
+
+        /** The cursor at the last retry, if the watch was stuck then; otherwise null. */
+        private SequenceNumber stuckAt;
+
+        private long retries;
+        private long silentRetries;
+
+        private Open(ClientEvent.Watch wish) {
+            this.wish = wish;
+            cursor = wish.after().orElse(SequenceNumber.ZERO);
+            Watch.Kind waiting = wish.longest().isZero() ? Watch.Kind.POLL : Watch.Kind.HOLD;
+            kind = wish.after().isEmpty() ? Watch.Kind.POSITION : waiting;
+        }
+    }
+
+    /** By ticket, which is also the number of the WATCH. */
+    private final Map<Long, Open> open = new TreeMap<>();
+
+    private final ClientId self;
+    private final long session;
+    private ClusterConfig config;
+    private Sealer sealer;
+    private int witnesses;
+    private int executors;
+
+    /** The time between two retries, which are the clock of a watch. */
+    private Duration retry;
+
+    private long retriesPerRenewal;
+    private long retriesUntilTimeout;
+
+    PendingWatches(ClientId self, long session) {
+        this.self = self;
+        this.session = session;
+    }
+
+    /**
+     * @param witnessQuorum how many replicas have to report the same changes
+     * @param replyQuorum how many have to send the same result of a request
+     */
+    void configure(ClusterConfig inForce, Sealer by, int witnessQuorum, int replyQuorum) {
+        config = inForce;
+        sealer = by;
+        witnesses = witnessQuorum;
+        executors = replyQuorum;
+        long timeoutMillis = config.limits().get(Limit.CLIENT_TIMEOUT);
+        long renewalMillis = Math.min(timeoutMillis, Watch.HELD_MILLIS) / RENEWALS;
+        retry = Duration.ofMillis(Math.min(config.limits().get(Limit.CLIENT_RETRY), renewalMillis));
+        retriesPerRenewal = renewalMillis / retry.toMillis();
+        retriesUntilTimeout = timeoutMillis / retry.toMillis();
+    }
+
+    /** How many replicas the client can wait for. */
+    private int available() {
+        return config.n() - config.f();
+    }
+
+    void start(ClientEvent.Watch wish, List<ClientEffect> effects) {
+        if (open.size() >= Watch.MAX_PER_SESSION) {
+            effects.add(new ClientEffect.Fail(wish.ticket(), Reason.OVERLOADED));
+            return;
+        }
+        Open watch = new Open(wish);
+        open.put(wish.ticket(), watch);
+        if (watch.kind == Watch.Kind.HOLD) {
+            effects.add(new ClientEffect.StartTimer(timer(ClientTimer.Kind.WATCH_END, watch), wish.longest()));
+        }
+        askAll(watch, effects);
+    }
+
+    private void askAll(Open watch, List<ClientEffect> effects) {
+        watch.quiet.clear();
+        effects.add(new ClientEffect.SendToAll(message(watch, watch.kind)));
+        startRetry(watch, effects);
+    }
+
+    private void startRetry(Open watch, List<ClientEffect> effects) {
+        effects.add(new ClientEffect.StartTimer(timer(ClientTimer.Kind.WATCH, watch), retry));
+    }
+
+    private Verified<Watch> message(Open watch, Watch.Kind kind) {
+        RequestId id = new RequestId(self, session, watch.wish.ticket());
+        return sealer.seal(new Watch(id, kind, watch.wish.range(), watch.cursor));
+    }
+
+    private static ClientTimer timer(ClientTimer.Kind kind, Open watch) {
+        return new ClientTimer(kind, watch.wish.ticket());
+    }
+
+    // --- answers
+
+    void receive(WatchReply reply, List<ClientEffect> effects) {
+        Open watch = open.get(reply.watch().number());
+        if (watch == null
+                || !reply.watch().client().equals(self)
+                || reply.watch().session() != session) {
+            return;
+        }
+        ReplicaId from = reply.replica();
+        watch.quiet.remove(from);
+        if (!(reply.content() instanceof WatchReply.Report report)) {
+            watch.reports.remove(from);
+            watch.refusals.put(from, reply.content());
+            judgeRefusals(watch, effects);
+            return;
+        }
+        watch.refusals.remove(from);
+        watch.reports.put(from, report);
+        if (watch.heard.add(from) && watch.heard.size() >= available()) {
+            watch.heard.clear();
+            watch.silentRetries = 0;
+        }
+        if (report.changes().isEmpty()) {
+            watch.quiet.add(from);
+        }
+        judgeReports(watch, effects);
+        if (!report.changes().isEmpty() && open.containsKey(watch.wish.ticket())) {
+            trim(from);
+        }
+    }
+
+    /** Drops the replica's reports that exceed its room, which it is asked for again. Those of the oldest watches stay. */
+    private void trim(ReplicaId replica) {
+        long bytes = 0;
+        for (Open watch : open.values()) {
+            long weight = watch.reports.weight(replica);
+            if (bytes + weight > MAX_BYTES_PER_REPLICA) {
+                watch.reports.remove(replica);
+            } else {
+                bytes += weight;
+            }
+        }
+    }
+
+    private void judgeRefusals(Open watch, List<ClientEffect> effects) {
+        Collection<WatchReply.Content> all = watch.refusals.values();
+        if (all.size() >= available()) {
+            long ticket = watch.wish.ticket();
+            all.stream()
+                    .filter(refusal -> Collections.frequency(all, refusal) >= witnesses)
+                    .findFirst()
+                    .map(refusal -> refusal instanceof WatchReply.Refusal refused
+                            ? new ClientEffect.Complete(ticket, Result.refused(refused.reason()))
+                            : new ClientEffect.Fail(ticket, Reason.OVERLOADED))
+                    .ifPresent(outcome -> abandon(watch, List.of(outcome), effects));
+        }
+    }
+
+    private void judgeReports(Open watch, List<ClientEffect> effects) {
+        if (watch.kind == Watch.Kind.POSITION) {
+            if (watch.quiet.size() >= available()) {
+                tell(watch, new MapChanges(List.of(), executed(watch), false), effects);
+            }
+            return;
+        }
+        MapChanges agreed = watch.reports.agreed(watch.cursor, witnesses, executors);
+        if (!agreed.changes().isEmpty()) {
+            tell(watch, agreed, effects);
+            return;
+        }
+        watch.cursor = agreed.position();
+        if (watch.reports.areBeyond(watch.cursor, config.n())) {
+            tellGap(watch, effects);
+        } else if (watch.kind == Watch.Kind.POLL
+                && watch.quiet.size() >= available()
+                && !watch.reports.haveChanges()
+                && mayEndQuietly(watch)) {
+            tell(watch, agreed, effects);
+        }
+    }
+
+    private SequenceNumber executed(Open watch) {
+        return watch.reports.executedBy(executors).orElseThrow();
+    }
+
+    private boolean isStuck(Open watch) {
+        return watch.kind != Watch.Kind.POSITION && watch.reports.areBeyond(watch.cursor, available());
+    }
+
+    /** A caller that only waits briefly must get further, too, or learn of the gap. */
+    private boolean mayEndQuietly(Open watch) {
+        return !isStuck(watch) || watch.cursor.isAfter(watch.wish.after().orElseThrow());
+    }
+
+    // --- time
+
+    /** The caller's wait is over. A last round brings the cursor up to date, and frees the replicas. */
+    void onWaitOver(long ticket, List<ClientEffect> effects) {
+        Open watch = open.get(ticket);
+        if (watch != null) {
+            watch.kind = Watch.Kind.POLL;
+            watch.stuckAt = null;
+            askAll(watch, effects);
+        }
+    }
+
+    void onRetry(long ticket, List<ClientEffect> effects) {
+        Open watch = open.get(ticket);
+        if (watch == null) {
+            return;
+        }
+        boolean isStuck = isStuck(watch);
+        if (isStuck && watch.cursor.equals(watch.stuckAt)) {
+            tellGap(watch, effects);
+        } else if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch)) {
+            tell(watch, new MapChanges(List.of(), watch.cursor, false), effects);
+        } else if (++watch.silentRetries >= retriesUntilTimeout) {
+            abandon(watch, List.of(new ClientEffect.Fail(ticket, Reason.TIMEOUT)), effects);
+        } else {
+            watch.stuckAt = isStuck ? watch.cursor : null;
+            if (++watch.retries % retriesPerRenewal == 0 || isStuck) {
+                askAll(watch, effects);
+            } else {
+                askOthers(watch, effects);
+            }
+        }
+    }
+
+    private void askOthers(Open watch, List<ClientEffect> effects) {
+        config.replicas().stream()
+                .filter(replica -> !watch.quiet.contains(replica.id()))
+                .forEach(replica -> effects.add(new ClientEffect.Send(replica.id(), message(watch, watch.kind))));
+        startRetry(watch, effects);
+    }
+
+    /** A channel has come up. The replica may have lost the watches, or its answers. */
+    void onConnected(ReplicaId replica, List<ClientEffect> effects) {
+        for (Open watch : open.values()) {
+            watch.quiet.remove(replica);
+            effects.add(new ClientEffect.Send(replica, message(watch, watch.kind)));
+        }
+    }
+
+    /** A new epoch has begun. Its replicas hold no watches, and may have other ids. */
+    void startOver(List<ClientEffect> effects) {
+        for (Open watch : open.values()) {
+            watch.reports.clear();
+            watch.refusals.clear();
+            watch.heard.clear();
+            watch.stuckAt = null;
+            askAll(watch, effects);
+        }
+    }
+
+    // --- ends
+
+    /** The caller does not wait any more. */
+    void cancel(long ticket, List<ClientEffect> effects) {
+        Open watch = open.get(ticket);
+        if (watch != null) {
+            abandon(watch, List.of(), effects);
+        }
+    }
+
+    private void tellGap(Open watch, List<ClientEffect> effects) {
+        MapChanges gap = new MapChanges(List.of(), executed(watch), true);
+        abandon(watch, List.of(new ClientEffect.Watched(watch.wish.ticket(), gap)), effects);
+    }
+
+    /** Ends a watch that the replicas forget by themselves. */
+    private void tell(Open watch, MapChanges changes, List<ClientEffect> effects) {
+        close(watch, effects);
+        effects.add(new ClientEffect.Watched(watch.wish.ticket(), changes));
+    }
+
+    /** Ends a watch that replicas may still hold. */
+    private void abandon(Open watch, List<ClientEffect> outcome, List<ClientEffect> effects) {
+        close(watch, effects);
+        effects.add(new ClientEffect.SendToAll(message(watch, Watch.Kind.CANCEL)));
+        effects.addAll(outcome);
+    }
+
+    private void close(Open watch, List<ClientEffect> effects) {
+        open.remove(watch.wish.ticket());
+        effects.add(new ClientEffect.StopTimer(timer(ClientTimer.Kind.WATCH, watch)));
+        effects.add(new ClientEffect.StopTimer(timer(ClientTimer.Kind.WATCH_END, watch)));
+    }
+}
