@@ -7,8 +7,12 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limits;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -28,9 +32,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -41,6 +48,10 @@ public final class TwoReplicas implements BftClient {
     private final Supplier<? extends ReplicatedService> services;
     private final ReplicatedService steady;
     private final ServiceRunner steadyRunner;
+
+    /** Each looks for the changes of one open watch, and says whether that has ended. */
+    private final List<BooleanSupplier> watches = new ArrayList<>();
+
     private ReplicatedService restored;
     private Instant now = Instant.ofEpochSecond(1_800_000_000);
     private long position;
@@ -99,6 +110,11 @@ public final class TwoReplicas implements BftClient {
         restored = services.get();
         restore(state);
         assertThat(state(restored)).isEqualTo(state);
+        for (BooleanSupplier watch : List.copyOf(watches)) {
+            if (watch.getAsBoolean()) {
+                watches.remove(watch);
+            }
+        }
         return answer(result);
     }
 
@@ -116,6 +132,37 @@ public final class TwoReplicas implements BftClient {
         RequestId id = new RequestId(caller, 1, 1);
         Event.ReadDone read = steadyRunner.read(new Effect.Read(id, Bytes.copyOf(operation)));
         return read.result().outcome() == Result.Outcome.SERVICE_FAILED ? invoke(operation) : answer(read.result());
+    }
+
+    @Override
+    public synchronized CompletableFuture<MapChanges> watch(KeyRange range) {
+        return watch(range, new SequenceNumber(position), Duration.ZERO);
+    }
+
+    /** The wait is in real time. */
+    @Override
+    public synchronized CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
+        CompletableFuture<MapChanges> told = new CompletableFuture<>();
+        ClientId watcher = caller;
+        if (!tell(told, watcher, range, after)) {
+            watches.add(() -> tell(told, watcher, range, after));
+        }
+        MapChanges nothing = new MapChanges(List.of(), after, false);
+        return told.completeOnTimeout(nothing, TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns whether the watch has ended. */
+    private boolean tell(CompletableFuture<MapChanges> told, ClientId watcher, KeyRange range, SequenceNumber after) {
+        try {
+            MapChanges found =
+                    ((MapService) steady).serviceMap().changes(watcher, range, after, new SequenceNumber(position));
+            if (found.hasGap() || !found.changes().isEmpty()) {
+                told.complete(found);
+            }
+        } catch (OperationRefusedException e) {
+            told.completeExceptionally(InvocationException.refused(e.reason()));
+        }
+        return told.isDone();
     }
 
     private static CompletableFuture<byte[]> answer(Result result) {
