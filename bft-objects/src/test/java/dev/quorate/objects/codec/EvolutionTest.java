@@ -84,7 +84,9 @@ class EvolutionTest {
     }
 
     @KnownAs("Order")
-    record Converted(@KnownAs("to") String payee, @KnownAs("cents") @ConvertedBy(FromCents.class) Money amount) {}
+    record Converted(
+            @KnownAs("to") String payee,
+            @KnownAs("cents") @ConvertedBy(FromCents.class) Money amount) {}
 
     static final class Tenfold implements Function<Integer, Long> {
         @Override
@@ -94,7 +96,9 @@ class EvolutionTest {
     }
 
     @KnownAs("Order")
-    record Finer(String to, @KnownAs("cents") @ConvertedBy(Tenfold.class) long mills) {}
+    record Finer(
+            String to,
+            @KnownAs("cents") @ConvertedBy(Tenfold.class) long mills) {}
 
     static final class FromOrder implements Function<Order, Payment> {
         @Override
@@ -200,7 +204,8 @@ class EvolutionTest {
     @Test
     void aHostileShapeIsRefusedOrParsed() {
         String text = Shape.of(Codecs.of(Rich.class)).toString();
-        assertThat(Shape.parse(text).withoutConstants()).hasToString(Codecs.of(Rich.class).shape());
+        assertThat(Shape.parse(text).withoutConstants())
+                .hasToString(Codecs.of(Rich.class).shape());
         assertThatThrownBy(() -> Shape.parse("List<".repeat(10_000))).hasMessageContaining("nested");
 
         Random random = new Random(1);

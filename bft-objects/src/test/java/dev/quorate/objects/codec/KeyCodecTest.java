@@ -30,14 +30,16 @@ class KeyCodecTest {
             .thenComparing(Key::last);
 
     /** Both sides of every border between the lengths of a unit, and halves of surrogate pairs. */
-    private static final char[] UNITS = {0, 1, 0x7e, 0x7f, 0xff, 0x3ffe, 0x3fff, 0xd800, 0xdc00, 0xe000, 0xfffe, 0xffff};
+    private static final char[] UNITS = {0, 1, 0x7e, 0x7f, 0xff, 0x3ffe, 0x3fff, 0xd800, 0xdc00, 0xe000, 0xfffe, 0xffff
+    };
 
     private final KeyCodec codec = KeyCodec.of(Codecs.of(Key.class));
 
     @Test
     void bytesSortAsKeysDoAndAreReadBack() {
         Random random = new Random(1);
-        List<Key> keys = Stream.generate(() -> key(random)).limit(20_000).sorted(ORDER).toList();
+        List<Key> keys =
+                Stream.generate(() -> key(random)).limit(20_000).sorted(ORDER).toList();
 
         for (int i = 1; i < keys.size(); i++) {
             byte[] bytes = codec.encode(keys.get(i));
@@ -53,7 +55,8 @@ class KeyCodecTest {
         List<byte[]> sorted = List.of(new byte[0], new byte[1], new byte[2], new byte[] {127}, new byte[] {-1});
 
         assertThat(sorted.stream().map(arrays::encode).toList()).isSortedAccordingTo(Arrays::compareUnsigned);
-        assertThat(arrays.read(ByteBuffer.wrap(arrays.encode(new byte[] {0, -1})))).isEqualTo(new byte[] {0, -1});
+        assertThat(arrays.read(ByteBuffer.wrap(arrays.encode(new byte[] {0, -1}))))
+                .isEqualTo(new byte[] {0, -1});
     }
 
     private static Key key(Random random) {

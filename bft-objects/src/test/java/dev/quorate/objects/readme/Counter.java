@@ -2,5 +2,5 @@ package dev.quorate.objects.readme;
 
 /** The interface that the README shows. */
 public interface Counter {
-    long add(long addend);
+    long add(String name, long addend);
 }

@@ -19,7 +19,7 @@ final class FromFiles {
     static long add(Path dir, long addend) throws IOException {
         try (BftClient client = new ClusterFolder(dir).connect(0)) { // As client 0.
             Counter counter = ObjectClient.of(Counter.class, client);
-            return counter.add(addend);
+            return counter.add("visits", addend);
         }
     }
 }

@@ -1,0 +1,129 @@
+package dev.quorate.objects.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.Entries;
+import dev.quorate.objects.EntryProof;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.ProvenValues;
+import dev.quorate.objects.Span;
+import dev.quorate.objects.Watch;
+import dev.quorate.objects.guide.Accounts.DeniedException;
+import dev.quorate.objects.guide.Accounts.Transfer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What the guide to objects shows on real replicas: watches, proofs and upgrades. */
+class LedgerClusterTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Entries<Long, Second.Booking> BOOKINGS =
+            Entries.ofQueue(Accounts.class, "bookings", Second.Booking.class);
+
+    @RegisterExtension
+    final TestCluster cluster =
+            TestCluster.of(LedgerClusterTest::service).clients(2).build();
+
+    private static ObjectService service() {
+        return ObjectService.of(Accounts.class, Ledger::new).provingTo(client -> client.value() == 0);
+    }
+
+    private void pay(String account, long cents) throws DeniedException {
+        ObjectClient.of(Accounts.class, cluster.client(0)).transfer(new Transfer("bank", account, cents));
+    }
+
+    @Test
+    void aWatcherSeesEachChangeOfItsKeyAcrossAViewChange() throws Exception {
+        BlockingQueue<Long> shown = new LinkedBlockingQueue<>();
+        FutureTask<Void> following = new FutureTask<>(() -> {
+            Audit.follow(cluster.client(1), "ann", shown::add);
+            return null;
+        });
+        Thread watcher = new Thread(following);
+        watcher.start();
+        assertThat(shown.take()).isZero();
+
+        pay("ann", 5);
+        pay("anna", 100);
+        cluster.kill(cluster.primary());
+        pay("ann", 2);
+
+        assertThat(List.of(shown.take(), shown.take())).containsExactly(5L, 7L);
+        watcher.interrupt();
+        assertThatThrownBy(following::get).hasCauseInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> BOOKINGS.watch(cluster.client(1), Span.all()))
+                .hasMessageContaining("The WatchRule of Accounts.bookings does not let client 1");
+    }
+
+    @Test
+    void aProofShowsAValueOrItsAbsence() throws Exception {
+        pay("ann", 5);
+        byte[] statement = Audit.statement(cluster.client(0), "ann");
+
+        assertThat(Audit.verify(statement, cluster.config(), "ann")).isEqualTo(5);
+        assertThat(Audit.verify(Audit.statement(cluster.client(0), "bob"), cluster.config(), "bob"))
+                .isZero();
+        assertThatThrownBy(() -> Audit.verify(statement, cluster.config(), "bob"))
+                .hasMessageContaining("does not cover");
+        assertThatThrownBy(() -> BOOKINGS.check(EntryProof.decode(statement), cluster.config()))
+                .hasMessageContaining("not of Accounts.bookings");
+        assertThatThrownBy(() -> Audit.statement(cluster.client(1), "ann")).hasMessageContaining("provingTo");
+        assertThatThrownBy(() -> Entries.ofMap(Accounts.class, "balance", String.class, Long.class)
+                        .prove(cluster.client(0), Span.all())
+                        .join())
+                .hasMessageContaining("no such stored collection");
+        for (int i = 0; i < statement.length; i += i < 30 || i > statement.length - 60 ? 1 : 17) {
+            byte[] changed = statement.clone();
+            changed[i] ^= 1;
+            assertThatThrownBy(() -> Audit.verify(changed, cluster.config(), "ann"))
+                    .isInstanceOf(InvalidProofException.class);
+        }
+    }
+
+    @Test
+    void aLaterVersionServesWatchesAndProvesWhatBothVersionsWrote() throws Exception {
+        pay("ann", 5);
+        cluster.upgrade(() ->
+                ObjectService.of(Second.Accounts.class, Second.Ledger::new).provingTo(client -> true));
+        Watch<Long, Accounts.Booking> earlier = Entries.ofQueue(Accounts.class, "bookings", Accounts.Booking.class)
+                .watch(cluster.client(1), Span.all());
+        pay("ann", 2);
+
+        ProvenValues<Long, Second.Booking> proven =
+                BOOKINGS.check(BOOKINGS.prove(cluster.client(1), Span.all()).get(), cluster.config());
+        assertThat(proven.covers(Span.all())).isTrue();
+        assertThat(proven.entries())
+                .extracting(entry -> entry.getValue().transfer().amount().cents()
+                        + entry.getValue().note())
+                .containsExactly("5", "2new");
+        assertThat(BOOKINGS.watch(cluster.client(1), Span.all(), earlier.position())
+                        .next(PATIENCE)
+                        .changes())
+                .extracting(Watch.Change::key)
+                .containsExactly(1L);
+        assertThatThrownBy(() -> earlier.next(PATIENCE)).hasMessageContaining("Transfer.cents: it was Money");
+    }
+
+    @Test
+    void anIncompatibleVersionDoesNotStartAndHarmsNothing() throws Exception {
+        pay("ann", 5);
+        cluster.stopAll();
+        cluster.allowHalts();
+
+        cluster.start(0, ObjectService.of(Second.Accounts.class, Second.Forgetful::new));
+        assertThat(cluster.awaitHalt(0))
+                .hasMessageContaining("Accounts.bookings: this version has no such stored collection");
+        cluster.stop(0);
+        cluster.startAll();
+        assertThat(ObjectClient.of(Accounts.class, cluster.client(0)).bookings(0))
+                .hasSize(1);
+    }
+}

@@ -1,0 +1,57 @@
+package dev.quorate.objects.guide;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.quorate.objects.LocalClient;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.ObjectSimulation;
+import dev.quorate.objects.guide.Accounts.Booking;
+import dev.quorate.objects.guide.Accounts.DeniedException;
+import dev.quorate.objects.guide.Accounts.Transfer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the guide to objects shows without a cluster. */
+class LedgerTest {
+    private final LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
+    private final Accounts treasurer = ObjectClient.of(Accounts.class, client);
+    private final Accounts clerk = ObjectClient.of(Accounts.class, client.as(1));
+
+    @Test
+    void aDeniedTransferChangesNothing() throws Exception {
+        treasurer.transfer(new Transfer("bank", "ann", 50));
+
+        assertThrows(DeniedException.class, () -> clerk.transfer(new Transfer("ann", "bob", 70)));
+        assertEquals(50, clerk.balance("ann"));
+        assertEquals(0, clerk.balance("bob"));
+    }
+
+    @Test
+    void survivesFaultsAndHostileCalls() {
+        ObjectSimulation.of(Accounts.class, Ledger::new).requireHolds(4);
+    }
+
+    @Test
+    void followsTheDeployedVersion() throws Exception {
+        String deployed = Files.readString(Path.of("src/test/resources/ledger-1.txt"));
+        ObjectService.of(Accounts.class, Ledger::new).requireCompatibleWith(deployed);
+    }
+
+    @Test
+    void theAgreedTimeStandsStillUntilItIsAdvanced() throws Exception {
+        treasurer.transfer(new Transfer("bank", "ann", 1));
+        client.advance(Duration.ofHours(1));
+        clerk.transfer(new Transfer("ann", "bob", 1));
+
+        List<Booking> bookings = clerk.bookings(0);
+        assertEquals(
+                new Booking(
+                        new Transfer("ann", "bob", 1), 1, bookings.get(0).at().plusSeconds(3600)),
+                bookings.get(1));
+    }
+}
