@@ -4,36 +4,30 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.MapService;
 import dev.quorate.core.MapStatistics;
 import dev.quorate.core.Operation;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.storage.FileStore;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.junit.TestCluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What an operator sees of maps that are kept without RocksDB. */
 class MapMetersTest {
     private static final int ENTRIES = 10;
 
-    @TempDir
-    private Path dir;
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Notes::new).manualStart().build();
 
-    private final List<Replica> replicas = new ArrayList<>();
     private final List<MeterRegistry> registries = new ArrayList<>();
 
     /** Stores each operation under itself. */
@@ -45,22 +39,15 @@ class MapMetersTest {
         }
     }
 
-    private void start(ClusterFolder folder) throws IOException {
+    private void start() {
+        registries.clear();
         for (int id = 0; id < 4; id++) {
             MeterRegistry registry = new SimpleMeterRegistry();
             ReplicaMeters meters = new ReplicaMeters(registry);
-            Path store = folder.storeDirectory(id);
-            replicas.add(folder.start(id, new Notes(), builder -> builder.storage(meters.timed(FileStore.in(store)))));
-            meters.watch(replicas.get(id));
+            Path store = cluster.folder().storeDirectory(id);
+            meters.watch(cluster.start(id, new Notes(), builder -> builder.storage(meters.timed(FileStore.in(store)))));
             registries.add(registry);
         }
-    }
-
-    @AfterEach
-    void stop() {
-        replicas.forEach(Replica::close);
-        replicas.clear();
-        registries.clear();
     }
 
     private double meter(int replica, String name) {
@@ -76,21 +63,17 @@ class MapMetersTest {
 
     @Test
     void mapsSurviveARestartOfAllAndADeletedOneIsFetched() throws Exception {
-        ClusterFolder folder = LocalCluster.create(dir, Protocol.PBFT, 4, 1);
-        start(folder);
-        try (BftClient client = folder.connect(0)) {
+
+        start();
+        try (BftClient client = cluster.connect(0)) {
             for (byte i = 0; i < ENTRIES; i++) {
                 client.invoke(new byte[] {i}).join();
             }
-            eventually()
-                    .until(() -> replicas.stream()
-                            .allMatch(replica -> replica.status().executed().value() >= ENTRIES));
         }
-        replicas.get(3).close(); // First, so that the others help it to a last checkpoint.
-        stop();
-        Files.delete(folder.storeDirectory(3).resolve("map-journal"));
+        cluster.stopAll();
+        Files.delete(cluster.folder().storeDirectory(3).resolve("map-journal"));
 
-        start(folder);
+        start();
         eventually().untilAsserted(() -> {
             for (int id = 0; id < 4; id++) {
                 assertThat(meter(id, "quorate.map.entries")).isEqualTo(ENTRIES);
@@ -105,7 +88,7 @@ class MapMetersTest {
                             .sum())
                     .isPositive();
         });
-        try (BftClient client = folder.connect(0)) {
+        try (BftClient client = cluster.connect(0)) {
             eventually()
                     .ignoreExceptions()
                     .until(() -> client.inspect()

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
@@ -17,8 +16,8 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.storage.FileStore;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.monitor.Dashboard.Action;
-import dev.quorate.testing.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,8 +34,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -45,8 +44,8 @@ class MonitorTest {
 
     private final HttpClient http = HttpClient.newHttpClient();
 
-    @TempDir
-    private Path dir;
+    @AutoClose
+    private TestCluster cluster;
 
     /** Answers what it is asked. */
     private static final class Echo implements ReplicatedService {
@@ -70,28 +69,33 @@ class MonitorTest {
         return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
 
-    private ClusterFolder cluster(int replicas) throws IOException {
-        return cluster(Protocol.PBFT, replicas);
+    private void create(int replicas) {
+        create(Protocol.PBFT, replicas);
     }
 
-    private ClusterFolder cluster(Protocol protocol, int replicas) throws IOException {
-        return LocalCluster.create(dir, protocol, replicas, 1);
+    private void create(Protocol protocol, int replicas) {
+        cluster = TestCluster.of(Echo::new)
+                .protocol(protocol)
+                .replicas(replicas)
+                .manualStart()
+                .open();
     }
 
     @Test
     void aReplicaTellsHowItIsDoing() throws Exception {
-        ClusterFolder folder = cluster(1);
+        create(1);
         try (ReplicaEndpoint endpoint = ReplicaEndpoint.start(ANY)) {
             assertThat(get(endpoint.address(), "/live").statusCode()).isEqualTo(200);
             assertThat(get(endpoint.address(), "/ready").statusCode()).isEqualTo(503);
 
-            Replica replica = folder.start(
+            Replica replica = cluster.start(
                     0,
                     new Echo(),
                     builder -> builder.listener(endpoint.listener())
-                            .storage(endpoint.timed(FileStore.in(folder.storeDirectory(0)))));
+                            .storage(
+                                    endpoint.timed(FileStore.in(cluster.folder().storeDirectory(0)))));
             endpoint.watch(replica);
-            try (BftClient client = folder.connect(0)) {
+            try (BftClient client = cluster.connect(0)) {
                 for (int i = 0; i < 3; i++) {
                     client.invoke(new byte[] {1}).join();
                 }
@@ -115,9 +119,9 @@ class MonitorTest {
 
     @Test
     void aReplicaThatReachesTooFewOthersIsNotReady() throws Exception {
-        ClusterFolder folder = cluster(4);
+        create(4);
         try (ReplicaEndpoint endpoint = ReplicaEndpoint.start(ANY);
-                Replica replica = folder.start(0, new Echo())) {
+                Replica replica = cluster.start(0)) {
             endpoint.watch(replica);
             assertThat(get(endpoint.address(), "/ready").body()).isEqualTo("reaches 0 other replicas, and needs 2\n");
             assertThat(get(endpoint.address(), "/live").statusCode()).isEqualTo(200);
@@ -126,9 +130,9 @@ class MonitorTest {
 
     @Test
     void theDashboardShowsWhoAnswers() throws Exception {
-        ClusterFolder folder = cluster(4);
-        try (Replica replica = folder.start(2, new Echo());
-                BftClient client = folder.connect(0);
+        create(4);
+        try (Replica replica = cluster.start(2);
+                BftClient client = cluster.connect(0);
                 Dashboard dashboard = Dashboard.start(ANY, client)) {
             assertThat(awaitJson(dashboard, "\"view\"")) // The client connects.
                     .startsWith(
@@ -143,9 +147,9 @@ class MonitorTest {
 
     @Test
     void onlyItsOwnPageMayPressButtons() throws Exception {
-        ClusterFolder folder = cluster(4);
+        create(4);
         List<ReplicaId> killed = new CopyOnWriteArrayList<>();
-        try (BftClient client = folder.connect(0);
+        try (BftClient client = cluster.connect(0);
                 Dashboard dashboard = Dashboard.start(ANY, client, List.of(new Action("kill", killed::add)))) {
             URI uri = URI.create("http://127.0.0.1:" + dashboard.address().getPort() + "/kill/2");
             HttpRequest.Builder press = HttpRequest.newBuilder(uri).POST(BodyPublishers.noBody());
@@ -163,10 +167,10 @@ class MonitorTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void theDashboardMeasuresLatencyWithoutTheService(Protocol protocol) throws Exception {
-        ClusterFolder folder = cluster(protocol, 1);
+        create(protocol, 1);
         Echo service = new Echo();
-        try (Replica replica = folder.start(0, service);
-                BftClient client = folder.connect(0);
+        try (Replica replica = cluster.start(0, service);
+                BftClient client = cluster.connect(0);
                 Dashboard dashboard = Dashboard.start(ANY, client)) {
             assertThat(awaitJson(dashboard, "\"answered\":true")).containsPattern("\"latency\":\\{\"micros\":[1-9]");
             assertThat(replica.status().executed().value()).isPositive();
@@ -176,17 +180,17 @@ class MonitorTest {
 
     @Test
     void theDashboardTellsWhatANewEpochChanged() throws Exception {
-        ClusterFolder folder = cluster(1);
-        ClusterConfig first = folder.config();
-        try (Replica replica = folder.start(0, new Echo());
-                BftClient client = folder.connect(0);
+        create(1);
+        ClusterConfig first = cluster.config();
+        try (Replica replica = cluster.start(0);
+                BftClient client = cluster.connect(0);
                 Dashboard dashboard = Dashboard.start(ANY, client)) {
             assertThat(get(dashboard.address(), "/cluster.json").body())
                     .contains("\"epoch\":{\"number\":0,\"begin\":0,\"since\":0,\"changes\":[]}");
 
             ClusterConfig next =
                     ClusterChange.of(first).limit(Limit.PIPELINE_DEPTH, 4).next();
-            SignedChange change = SignedChange.of(first, next, folder.signers(first));
+            SignedChange change = SignedChange.of(first, next, cluster.folder().signers(first));
             long begin = client.change(change).join().epoch().begin().value();
 
             assertThat(get(dashboard.address(), "/cluster.json").body())
@@ -204,9 +208,9 @@ class MonitorTest {
     /** The names of metrics in the starter's dashboard for Grafana, and in the manual. */
     @Test
     void whatPeopleLookForIsMeasured() throws Exception {
-        ClusterFolder folder = cluster(1);
+        create(1);
         try (ReplicaEndpoint endpoint = ReplicaEndpoint.start(ANY);
-                Replica replica = folder.start(0, new Echo(), builder -> builder.listener(endpoint.listener()))) {
+                Replica replica = cluster.start(0, new Echo(), builder -> builder.listener(endpoint.listener()))) {
             endpoint.watch(replica);
             String metrics = get(endpoint.address(), "/metrics").body();
             for (String file : List.of("starter/deploy/grafana.json", "docs/guides/operating.md")) {

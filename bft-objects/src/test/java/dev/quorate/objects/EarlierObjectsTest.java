@@ -3,11 +3,8 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
-import dev.quorate.core.Limit;
-import dev.quorate.core.Replica;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.SharedMap;
 import dev.quorate.objects.tools.Toolbox;
@@ -20,11 +17,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class EarlierObjectsTest {
     private static final int REPLICAS = 4;
-    private static final int FIRST_PORT = 23130;
     private static final long LAST_FENCING = 6;
     private static final Duration LEASE = Duration.ofMinutes(5);
 
@@ -47,32 +40,24 @@ class EarlierObjectsTest {
     @TempDir
     private Path directory;
 
-    private final List<Replica> running = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        running.forEach(Replica::close);
-    }
-
     @Test
     void allIsThereAndTheClusterServes() throws Exception {
-        ClusterFolder folder = unpack("58424897-objects");
-        for (int id = 0; id < REPLICAS; id++) {
-            running.add(folder.start(id, Toolbox.service().and(Accounts.class, Ledger::new)));
-        }
-        var limits = folder.config().limits().with(Limit.CLIENT_TIMEOUT, 120_000);
-        try (BftClient client = folder.connect(folder.config().withLimits(limits), 0)) {
+        unpack("58424897-objects");
+        try (TestCluster cluster = TestCluster.of(() -> Toolbox.service().and(Accounts.class, Ledger::new))
+                .folder(directory)
+                .open()) {
+            BftClient client = cluster.client(0);
             Accounts accounts = ObjectClient.of(Accounts.class, client);
             assertThat(accounts.balance("ann")).contains(1400L);
             assertThat(accounts.lastDeposit("ann")).contains(Instant.parse("2026-12-26T06:59:45.975Z"));
             assertThat(accounts.deposit("ann", 1)).isEqualTo(1401);
             requireToolsIntact(Toolbox.of(client, "reader"));
+            // A replica that had not understood its store would rejoin, and so end the epoch.
+            assertThat(cluster.replicas()).hasSize(REPLICAS).allSatisfy(replica -> {
+                assertThat(replica.status().rejoining()).isEmpty();
+                assertThat(replica.cluster().epoch()).isEqualTo(Epoch.FIRST);
+            });
         }
-        // A replica that had not understood its store would rejoin, and so end the epoch.
-        assertThat(running).allSatisfy(replica -> {
-            assertThat(replica.status().rejoining()).isEmpty();
-            assertThat(replica.cluster().epoch()).isEqualTo(Epoch.FIRST);
-        });
     }
 
     private static void requireToolsIntact(Toolbox tools) throws InterruptedException {
@@ -92,8 +77,7 @@ class EarlierObjectsTest {
         }
     }
 
-    /** The folder that a release left, with ports that are free now. */
-    private ClusterFolder unpack(String release) throws IOException {
+    private void unpack(String release) throws IOException {
         try (InputStream resource = getClass().getResourceAsStream("/clusters/" + release + ".zip");
                 ZipInputStream in = new ZipInputStream(resource)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
@@ -103,12 +87,5 @@ class EarlierObjectsTest {
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
             }
         }
-        ClusterFolder folder = new ClusterFolder(directory);
-        String yaml = Files.readString(folder.configFile());
-        for (int id = 0; id < REPLICAS; id++) {
-            yaml = yaml.replace(":" + (FIRST_PORT + id) + "\"", ":" + Ports.next() + "\"");
-        }
-        Files.writeString(folder.configFile(), yaml);
-        return folder;
     }
 }

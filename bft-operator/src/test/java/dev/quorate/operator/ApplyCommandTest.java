@@ -7,35 +7,39 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
+import dev.quorate.junit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ApplyCommandTest {
-    @TempDir
-    private Path temporary;
+
+    private final Terminal terminal = new Terminal();
 
     /** A replica may have failed since the first administrator made the change. */
     @Test
     void aSignedChangeWaitsUntilAQuorumOfTheNextConfigurationWorks() throws Exception {
-        try (RunningCluster cluster = RunningCluster.create(temporary.resolve("cluster"), 2)) {
+        try (TestCluster cluster = TestCluster.of(Nothing::new)
+                .clients(1)
+                .administrators(2)
+                .manualStart()
+                .open()) {
             ClusterFolder folder = cluster.folder();
             Path file = fifthReplica(folder);
             for (int id = 0; id < 3; id++) {
                 cluster.start(id);
             }
             CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(
-                    () -> cluster.run("apply", folder.path().toString(), file.toString()));
+                    () -> terminal.run("apply", folder.path().toString(), file.toString()));
             eventually()
-                    .until(() -> cluster.out()
+                    .until(() -> terminal.out()
                             .toString()
                             .contains("waiting: of these 5 replicas 4 have to work, and now 3 do"));
             assertThat(folder.config().n()).isEqualTo(4);
             cluster.start(3);
-            assertThat(exitCode.get()).as(cluster.out().toString()).isZero();
+            assertThat(exitCode.get()).as(terminal.out().toString()).isZero();
             assertThat(folder.config().n()).isEqualTo(5);
         }
     }
@@ -43,7 +47,7 @@ class ApplyCommandTest {
     /** A wrong address would leave two of four, and no change could correct it. */
     @Test
     void aReplicaThatMovesDoesNotCountAsWorking() throws Exception {
-        try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
+        try (TestCluster cluster = TestCluster.of(Nothing::new).clients(1).open()) {
             ClusterFolder folder = cluster.folder();
             Path file = signed(
                     folder,
@@ -52,9 +56,9 @@ class ApplyCommandTest {
                             .moveReplica(new ReplicaId(1), "127.0.0.1", 2));
             String dir = folder.path().toString();
 
-            assertThat(cluster.expect(1, "apply", dir, file.toString()))
+            assertThat(terminal.expect(1, "apply", dir, file.toString()))
                     .contains("3 have to work, and now 2 do, apart from [0, 1]", "--force");
-            cluster.expect(0, "apply", dir, file.toString(), "--force", "--dry-run");
+            terminal.expect(0, "apply", dir, file.toString(), "--force", "--dry-run");
         }
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +18,7 @@ class InitCommandTest {
     private int init(String... options) {
         List<String> words = new ArrayList<>(List.of("init", temporary.toString()));
         words.addAll(List.of(options));
-        return new RunningCluster(new ClusterFolder(temporary), List.of(), new StringWriter())
-                .run(words.toArray(String[]::new));
+        return new Terminal().run(words.toArray(String[]::new));
     }
 
     private void assertAdministrators(int keys, int threshold) throws IOException {

@@ -9,6 +9,7 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Replica;
 import dev.quorate.crypto.PublicKey;
+import dev.quorate.junit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,19 +23,21 @@ class RotateCommandTest {
     @TempDir
     private Path temporary;
 
+    private final Terminal terminal = new Terminal();
+
     @Test
     @Tag("long")
     void clientsGetTheirKeysInGroupsAndAtMostFReplicasAtATime() throws Exception {
-        try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
+        try (TestCluster cluster = TestCluster.of(Nothing::new).clients(1).open()) {
             String path = cluster.folder().path().toString();
-            assertThat(cluster.run("clients", "add", path, "1", "2", "3", "4")).isZero();
+            assertThat(terminal.run("clients", "add", path, "1", "2", "3", "4")).isZero();
             ClusterConfig before = cluster.folder().config();
-            assertThat(cluster.run("keys", "rotate", path, "replica-0", "replica-9"))
+            assertThat(terminal.run("keys", "rotate", path, "replica-0", "replica-9"))
                     .isEqualTo(2);
             assertThat(cluster.folder().config()).isEqualTo(before);
 
-            assertThat(cluster.run("keys", "rotate", path, "all"))
-                    .as(cluster.out().toString())
+            assertThat(terminal.run("keys", "rotate", path, "all"))
+                    .as(terminal.out().toString())
                     .isZero();
             ClusterConfig after = cluster.folder().config();
             assertThat(after.epoch().number()).isEqualTo(before.epoch().number() + 4 + 2);
@@ -46,7 +49,7 @@ class RotateCommandTest {
 
     @Test
     void aClientOnAnotherMachineGoesOnWithItsNewKeyAndCanBeRestarted() throws Exception {
-        try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
+        try (TestCluster cluster = TestCluster.of(Nothing::new).clients(1).open()) {
             ClusterFolder own = folderOfClient(cluster);
             Path next = ClusterFolder.next(own.clientKey(0));
             String key = ClusterFolder.newKey(next).encoded().toHex();
@@ -54,8 +57,8 @@ class RotateCommandTest {
 
             try (BftClient client = own.connect(0)) {
                 client.invoke(new byte[0]).get();
-                assertThat(cluster.run("keys", "rotate", path, "client-0", "--key", key, "--force"))
-                        .as(cluster.out().toString())
+                assertThat(terminal.run("keys", "rotate", path, "client-0", "--key", key, "--force"))
+                        .as(terminal.out().toString())
                         .isZero();
                 client.invoke(new byte[0]).get();
             }
@@ -70,13 +73,13 @@ class RotateCommandTest {
 
     @Test
     void aClientThatSleptThroughTheChangeOfItsKeyNeedsNoNewFile() throws Exception {
-        try (RunningCluster cluster = RunningCluster.start(temporary.resolve("cluster"), 1)) {
+        try (TestCluster cluster = TestCluster.of(Nothing::new).clients(1).open()) {
             ClusterFolder own = folderOfClient(cluster);
             Path next = ClusterFolder.next(own.clientKey(0));
             String key = ClusterFolder.newKey(next).encoded().toHex();
             String path = cluster.folder().path().toString();
-            assertThat(cluster.run("keys", "rotate", path, "replica-1")).isZero();
-            assertThat(cluster.run("keys", "rotate", path, "client-0", "--key", key, "--force"))
+            assertThat(terminal.run("keys", "rotate", path, "replica-1")).isZero();
+            assertThat(terminal.run("keys", "rotate", path, "client-0", "--key", key, "--force"))
                     .isZero();
 
             try (BftClient client = own.connect(0)) {
@@ -91,7 +94,7 @@ class RotateCommandTest {
         }
     }
 
-    private ClusterFolder folderOfClient(RunningCluster cluster) throws IOException {
+    private ClusterFolder folderOfClient(TestCluster cluster) throws IOException {
         ClusterFolder own = new ClusterFolder(Files.createDirectory(temporary.resolve("client")));
         Files.copy(cluster.folder().configFile(), own.configFile());
         Files.copy(cluster.folder().clientKey(0), own.clientKey(0), StandardCopyOption.COPY_ATTRIBUTES);
@@ -100,24 +103,20 @@ class RotateCommandTest {
 
     @Test
     void aReplicaThatIsAwayIsNamedAndComesBackWithTheNewConfiguration() throws Exception {
-        try (RunningCluster cluster = RunningCluster.create(temporary.resolve("cluster"), 1)) {
+        try (TestCluster cluster =
+                TestCluster.of(Nothing::new).clients(1).manualStart().open()) {
             for (int id = 0; id < 3; id++) {
                 cluster.start(id);
             }
             String path = cluster.folder().path().toString();
 
-            assertThat(cluster.expect(2, "keys", "rotate", path, "replica-3")).contains("has no store here");
-            cluster.expect(0, "keys", "rotate", path, "replica-3", "--force");
+            assertThat(terminal.expect(2, "keys", "rotate", path, "replica-3")).contains("has no store here");
+            terminal.expect(0, "keys", "rotate", path, "replica-3", "--force");
 
-            assertThat(cluster.out().toString()).contains("replica 3 does not answer");
+            assertThat(terminal.out().toString()).contains("replica 3 does not answer");
             cluster.start(3);
             eventually()
-                    .until(() -> cluster.replicas()
-                                    .get(3)
-                                    .status()
-                                    .connectedReplicas()
-                                    .size()
-                            == 3);
+                    .until(() -> cluster.replica(3).status().connectedReplicas().size() == 3);
         }
     }
 

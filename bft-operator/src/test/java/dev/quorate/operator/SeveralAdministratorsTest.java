@@ -8,13 +8,14 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
+import dev.quorate.junit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two administrators have to sign, and the second has a folder of their own. */
@@ -22,33 +23,33 @@ class SeveralAdministratorsTest {
     @TempDir
     private Path temporary;
 
-    private RunningCluster cluster;
+    private final Terminal terminal = new Terminal();
+
+    @RegisterExtension
+    final TestCluster cluster =
+            TestCluster.of(Nothing::new).clients(1).administrators(2).build();
+
     private ClusterFolder second;
     private String dir;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = RunningCluster.start(temporary.resolve("cluster"), 2);
+
         dir = cluster.folder().path().toString();
         second = new ClusterFolder(Files.createDirectory(temporary.resolve("second")));
         Files.copy(cluster.folder().configFile(), second.configFile());
         Files.move(cluster.folder().administratorKey(1), second.administratorKey(1));
     }
 
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
-
     @Test
     void aChangeThatWaitsKeepsItsTrustedCountersIfItsCommandIsRepeated() throws Exception {
-        cluster.expect(1, "protocol", dir, "minbft");
-        cluster.expect(0, "sign", second.path().toString(), change(1));
-        cluster.expect(0, "protocol", dir, "minbft", "--dry-run");
-        assertThat(cluster.expect(2, "protocol", dir, "minbft", "--counter", "synced", "--dry-run"))
+        terminal.expect(1, "protocol", dir, "minbft");
+        terminal.expect(0, "sign", second.path().toString(), change(1));
+        terminal.expect(0, "protocol", dir, "minbft", "--dry-run");
+        assertThat(terminal.expect(2, "protocol", dir, "minbft", "--counter", "synced", "--dry-run"))
                 .contains("of another kind");
 
-        cluster.expect(0, "apply", dir, change(1));
+        terminal.expect(0, "apply", dir, change(1));
 
         eventually()
                 .until(() -> cluster.replicas().stream()
@@ -61,29 +62,29 @@ class SeveralAdministratorsTest {
 
     @Test
     void aChangeThatWaitsIsNotOverwritten() throws Exception {
-        cluster.expect(1, "limits", "set", dir, "pipelineDepth=3");
-        assertThat(cluster.expect(1, "apply", dir, change(1))).contains("1 of the 2 signatures");
+        terminal.expect(1, "limits", "set", dir, "pipelineDepth=3");
+        assertThat(terminal.expect(1, "apply", dir, change(1))).contains("1 of the 2 signatures");
 
-        assertThat(cluster.expect(2, "clients", "add", dir)).contains("holds another change");
+        assertThat(terminal.expect(2, "clients", "add", dir)).contains("holds another change");
 
         assertThat(cluster.folder().clientKey(1)).doesNotExist();
-        assertThat(cluster.expect(0, "sign", second.path().toString(), change(1)))
+        assertThat(terminal.expect(0, "sign", second.path().toString(), change(1)))
                 .contains("pipelineDepth is 3", "2 of the 2 signatures");
     }
 
     /** Compared with the old file, a change that sets the limit back would seem not to touch it. */
     @Test
     void nobodySignsWithAnOldConfiguration() throws Exception {
-        cluster.expect(1, "limits", "set", dir, "pipelineDepth=3");
-        cluster.expect(0, "sign", second.path().toString(), change(1));
-        cluster.expect(0, "apply", dir, change(1));
-        cluster.expect(1, "clients", "add", dir);
+        terminal.expect(1, "limits", "set", dir, "pipelineDepth=3");
+        terminal.expect(0, "sign", second.path().toString(), change(1));
+        terminal.expect(0, "apply", dir, change(1));
+        terminal.expect(1, "clients", "add", dir);
 
-        assertThat(cluster.expect(2, "sign", second.path().toString(), change(2)))
+        assertThat(terminal.expect(2, "sign", second.path().toString(), change(2)))
                 .contains("is that the current one?");
 
         Files.copy(cluster.folder().clientKey(0), second.clientKey(0), StandardCopyOption.COPY_ATTRIBUTES);
-        assertThat(cluster.expect(0, "sign", second.path().toString(), change(2)))
+        assertThat(terminal.expect(0, "sign", second.path().toString(), change(2)))
                 .contains("client 1 is admitted")
                 .doesNotContain("pipelineDepth");
     }
@@ -92,11 +93,11 @@ class SeveralAdministratorsTest {
     void whoeverSignsSeesTheNewKeys() throws Exception {
         String key =
                 ClusterFolder.newKey(temporary.resolve("other.key")).encoded().toHex();
-        assertThat(cluster.expect(2, "admins", dir, "--admins", "2", "--threshold", "2", "--key", key))
+        assertThat(terminal.expect(2, "admins", dir, "--admins", "2", "--threshold", "2", "--key", key))
                 .contains("check them");
-        cluster.expect(1, "admins", dir, "--admins", "2", "--threshold", "2", "--key", key, "--force");
+        terminal.expect(1, "admins", dir, "--admins", "2", "--threshold", "2", "--key", key, "--force");
 
-        assertThat(cluster.expect(0, "sign", second.path().toString(), change(1), "--dry-run"))
+        assertThat(terminal.expect(0, "sign", second.path().toString(), change(1), "--dry-run"))
                 .contains("key of an administrator: " + key)
                 .doesNotContain("key of replica");
     }
@@ -105,12 +106,12 @@ class SeveralAdministratorsTest {
     @Test
     void allGetTheirKeysAtOnceAndTheSameOnesIfTheCommandIsRepeated() throws Exception {
         ClusterConfig before = cluster.folder().config();
-        cluster.expect(1, "keys", "rotate", dir, "all");
+        terminal.expect(1, "keys", "rotate", dir, "all");
         ClusterConfig planned = new ChangeFile(Path.of(change(1))).read().next(before);
         assertThat(planned.replicas()).doesNotContainAnyElementsOf(before.replicas());
-        cluster.expect(0, "sign", second.path().toString(), change(1));
+        terminal.expect(0, "sign", second.path().toString(), change(1));
 
-        assertThat(cluster.expect(0, "keys", "rotate", dir, "all")).contains("was made earlier");
+        assertThat(terminal.expect(0, "keys", "rotate", dir, "all")).contains("was made earlier");
 
         assertThat(cluster.folder().config().replicas()).isEqualTo(planned.replicas());
     }

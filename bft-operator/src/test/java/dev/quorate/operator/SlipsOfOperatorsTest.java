@@ -4,13 +4,14 @@ import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.junit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command that is typed in the wrong folder, twice or only to try it out must not lock anybody out. */
@@ -18,20 +19,19 @@ class SlipsOfOperatorsTest {
     @TempDir
     private Path temporary;
 
-    private RunningCluster cluster;
+    private final Terminal terminal = new Terminal();
+
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Nothing::new).clients(1).build();
+
     private ClusterFolder folder;
     private String dir;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = RunningCluster.start(temporary.resolve("cluster"), 1);
+
         folder = cluster.folder();
         dir = folder.path().toString();
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     /** The folder that {@code init} made keeps all keys when the replicas go to their machines. */
@@ -46,22 +46,22 @@ class SlipsOfOperatorsTest {
                 "replica-2.key",
                 "replica-3.key");
 
-        assertThat(cluster.expect(2, "keys", "rotate", copy, "all")).contains("on the member's machine");
-        assertThat(cluster.expect(2, "protocol", copy, "minbft")).contains("on its machine");
+        assertThat(terminal.expect(2, "keys", "rotate", copy, "all")).contains("on the member's machine");
+        assertThat(terminal.expect(2, "protocol", copy, "minbft")).contains("on its machine");
 
         assertThat(folder.config().epoch().isFirst()).isTrue();
     }
 
     @Test
     void aFolderLearnsOfAKeyWhoseCommandWasInterrupted() throws IOException {
-        cluster.expect(0, "clients", "add", dir);
+        terminal.expect(0, "clients", "add", dir);
         ClusterFolder interrupted =
                 new ClusterFolder(Path.of(copyOf("cluster.yaml", "admin-0.key", "client-0.key", "client-1.key")));
         Path next = ClusterFolder.next(interrupted.clientKey(1));
         String key = ClusterFolder.newKey(next).encoded().toHex();
-        cluster.expect(0, "keys", "rotate", dir, "client-1", "--key", key);
+        terminal.expect(0, "keys", "rotate", dir, "client-1", "--key", key);
 
-        cluster.expect(0, "keys", "rotate", interrupted.path().toString(), "client-1");
+        terminal.expect(0, "keys", "rotate", interrupted.path().toString(), "client-1");
 
         assertThat(next).doesNotExist();
         assertThat(interrupted.config().clientNumbered(1).orElseThrow().key())
@@ -74,7 +74,7 @@ class SlipsOfOperatorsTest {
         String key =
                 ClusterFolder.newKey(temporary.resolve("other.key")).encoded().toHex();
 
-        assertThat(cluster.expect(2, "keys", "rotate", dir, "client-0", "--key", key))
+        assertThat(terminal.expect(2, "keys", "rotate", dir, "client-0", "--key", key))
                 .contains("could not send the next one");
     }
 
@@ -82,15 +82,15 @@ class SlipsOfOperatorsTest {
     void aKeyThatWasMadeBeforehandKeepsItsNumber() throws IOException {
         String key = ClusterFolder.newKey(folder.clientKey(1)).encoded().toHex();
 
-        assertThat(cluster.expect(0, "clients", "add", dir, "--key", key)).contains("client 1 is admitted");
+        assertThat(terminal.expect(0, "clients", "add", dir, "--key", key)).contains("client 1 is admitted");
     }
 
     @Test
     void aTrialLeavesNoKeysOfAdministratorsAndTheRealOnesAreNamed() {
-        cluster.expect(0, "admins", dir, "--admins", "2", "--dry-run");
+        terminal.expect(0, "admins", dir, "--admins", "2", "--dry-run");
         assertThat(folder.administratorKey(1)).doesNotExist();
 
-        assertThat(cluster.expect(0, "admins", dir, "--admins", "2"))
+        assertThat(terminal.expect(0, "admins", dir, "--admins", "2"))
                 .contains(
                         folder.administratorKey(1).toString(),
                         folder.administratorKey(2).toString());
@@ -98,13 +98,13 @@ class SlipsOfOperatorsTest {
 
     @Test
     void aClientDoesNotRevokeItselfAndARevokedKeyIsNotUsedAgain() throws IOException {
-        cluster.expect(0, "clients", "add", dir);
-        assertThat(cluster.expect(2, "clients", "revoke", dir, "0")).contains("--client");
-        cluster.expect(0, "clients", "revoke", dir, "1");
+        terminal.expect(0, "clients", "add", dir);
+        assertThat(terminal.expect(2, "clients", "revoke", dir, "0")).contains("--client");
+        terminal.expect(0, "clients", "revoke", dir, "1");
 
-        assertThat(cluster.expect(0, "clients", "add", dir)).contains("client 2 is admitted");
+        assertThat(terminal.expect(0, "clients", "add", dir)).contains("client 2 is admitted");
 
-        assertThat(cluster.expect(0, "clients", copyOf("cluster.yaml", "client-2.key")))
+        assertThat(terminal.expect(0, "clients", copyOf("cluster.yaml", "client-2.key")))
                 .contains("client 0", "client 2");
     }
 

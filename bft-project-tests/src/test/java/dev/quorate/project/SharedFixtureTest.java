@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.project.Sources.Source;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests get their ports and time limits from {@code bft-test-support}, so that none fails on a busy machine. */
+/** Tests get their clusters, ports and time limits from one place, so that none fails on a busy machine. */
 class SharedFixtureTest {
     /** The guides' examples are programs for users, who do not have the fixture. */
     private static final List<Source> TESTS = Sources.in("src/test/java").stream()
@@ -17,7 +18,12 @@ class SharedFixtureTest {
             .filter(source -> !source.name().endsWith("Example"))
             .toList();
 
-    record Rule(String forbidden, String example, String advice) {
+    /** @param exceptions the simple names of the classes that may break the rule */
+    record Rule(String forbidden, String example, String advice, Set<String> exceptions) {
+        Rule(String forbidden, String example, String advice) {
+            this(forbidden, example, advice, Set.of());
+        }
+
         boolean isBrokenBy(String code) {
             return Pattern.compile(forbidden).matcher(code).find();
         }
@@ -41,15 +47,35 @@ class SharedFixtureTest {
                 new Rule(
                         "\\.(get|await|waitFor)\\(\\s*\\w+,\\s*(TimeUnit\\.)?SECONDS\\)",
                         "result.get(10, TimeUnit.SECONDS)",
-                        "A busy machine exceeds short limits. Wait without one: the whole test has a limit"));
+                        "A busy machine exceeds short limits. Wait without one: the whole test has a limit"),
+                new Rule(
+                        "Replica\\.builder\\(|<Replica> \\w+ = new |Replica\\[]",
+                        "List<Replica> replicas = new ArrayList<>();",
+                        "Replicas that a test starts by itself can leak, or halt unnoticed. Use TestCluster",
+                        Set.of(
+                                // These test the builder, or show it in a guide.
+                                "CoresTest",
+                                "LifecycleTest",
+                                "Embedding",
+                                "EmbeddingGuideTest",
+                                // These run beside replicas in other processes.
+                                "KilledFetcherTest",
+                                "SmallHeapTest",
+                                // TestCluster would rewrite the old cluster.yaml, and wait until the replicas have
+                                // rejoined.
+                                "EarlierReleasesTest",
+                                // It tests code that gives each replica a folder of its own.
+                                "WiringTest")));
     }
 
     @ParameterizedTest
     @MethodSource("rules")
-    void noTestHasItsOwnPortsOrLimits(Rule rule) {
+    void noTestHasItsOwnClusterPortsOrLimits(Rule rule) {
         assertThat(rule.isBrokenBy(rule.example())).isTrue();
-        assertThat(TESTS.stream().filter(test -> rule.isBrokenBy(test.text())).map(Source::name))
+        assertThat(TESTS.stream()
+                        .filter(test -> rule.isBrokenBy(test.text()))
+                        .map(test -> test.name().substring(test.packageName().length() + 1)))
                 .as(rule.advice())
-                .isEmpty();
+                .containsExactlyInAnyOrderElementsOf(rule.exceptions());
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Ports, clusters and time limits for all of Quorate's tests that use sockets, threads or processes.
+ * Keys, a service and time limits for all of Quorate's tests that use sockets, threads or processes.
  *
  * <p>API level: internal.
  */

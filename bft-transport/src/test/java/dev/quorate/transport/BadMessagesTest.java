@@ -32,7 +32,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.core.wire.proto.Wire;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 class BadMessagesTest {
     private static final SequenceNumber ONE = new SequenceNumber(1);
 
-    private LocalCluster cluster;
+    private ClusterKeys cluster;
     private FakeProtocol protocol;
     private NettyReplica replica;
     private TestPeer primary;
@@ -56,7 +56,7 @@ class BadMessagesTest {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = LocalCluster.of(4, 2);
+        cluster = ClusterKeys.of(4, 2);
         protocol = new FakeProtocol();
         replica = ReplicaRig.start(cluster, 1, protocol);
         primary = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0);

@@ -17,7 +17,7 @@ import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.SpareFiles;
 import dev.quorate.transport.channel.TransportLimits;
@@ -41,13 +41,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BadPeersTest {
     private static final int SELF = 1;
 
-    private LocalCluster cluster;
+    private ClusterKeys cluster;
     private FakeProtocol protocol;
     private NettyReplica replica;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = LocalCluster.of(4, 2);
+        cluster = ClusterKeys.of(4, 2);
         protocol = new FakeProtocol();
         replica = ReplicaRig.start(cluster, SELF, protocol);
     }
@@ -208,7 +208,7 @@ class BadPeersTest {
     @DisplayName("K2 A key that nobody knows")
     void k2UnknownKeyIsRefused() throws IOException {
         // In TLS 1.3 the one who dials learns last that its certificate is not accepted.
-        try (TestPeer peer = TestPeer.tls(port(), LocalCluster.newIdentity())) {
+        try (TestPeer peer = TestPeer.tls(port(), ClusterKeys.newIdentity())) {
             peer.awaitClosed();
         }
         awaitRejections(RejectionReason.UNKNOWN_SENDER, 1);

@@ -18,7 +18,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.NettyReplica;
@@ -36,11 +36,11 @@ import org.junit.jupiter.api.Test;
 
 /** Channels between replicas: who dials, what happens when one breaks, and bounds on what waits. */
 class ChannelsTest {
-    private LocalCluster cluster;
+    private ClusterKeys cluster;
 
     @BeforeEach
     void configure() throws IOException {
-        cluster = LocalCluster.of(4, 2);
+        cluster = ClusterKeys.of(4, 2);
     }
 
     private static List<Event> connectionsOf(FakeProtocol protocol, int peer) {

@@ -9,7 +9,6 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Reply;
@@ -20,8 +19,9 @@ import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,24 +31,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLServerSocket;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A client's side of things. */
 class ClientTest {
-    private final List<Replica> replicas = new ArrayList<>();
+    @AutoClose
+    private TestCluster cluster;
 
-    private LocalCluster started(int clients, Limits limits) throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, clients, limits);
-        for (int id = 0; id < 4; id++) {
-            replicas.add(cluster.start(id));
-        }
-        return cluster;
-    }
-
-    @AfterEach
-    void close() {
-        replicas.forEach(Replica::close);
+    private void start(int clients, Limits limits) {
+        cluster = TestCluster.of(Counter::new).clients(clients).limits(limits).open();
     }
 
     private static void assertFails(ThrowingCallable call, Reason reason) {
@@ -63,7 +55,7 @@ class ClientTest {
     @Test
     void aReplicaGetsAllThatIsUnderWayHoweverLargeItIs() throws IOException {
         // No retransmission helps.
-        LocalCluster patient = LocalCluster.of(
+        ClusterKeys patient = ClusterKeys.of(
                 4, 1, Patience.limits().with(Limit.CLIENT_RETRY, 600_000).with(Limit.CLIENT_TIMEOUT, 600_000));
         int size = patient.config().limits().get(Limit.MAX_OPERATION_BYTES);
         try (SSLServerSocket first = TestPeer.listen(patient.port(0), patient.replica(0));
@@ -88,14 +80,14 @@ class ClientTest {
     }
 
     /** The replica lets the client use the session that it asks for. */
-    private static void openSession(LocalCluster cluster, TestPeer replica, int id) throws IOException {
-        replica.greet(cluster.config(), 0);
-        MessageValidator validator = new MessageValidator(cluster.config(), message -> Optional.empty());
+    private static void openSession(ClusterKeys keys, TestPeer replica, int id) throws IOException {
+        replica.greet(keys.config(), 0);
+        MessageValidator validator = new MessageValidator(keys.config(), message -> Optional.empty());
         Validation validation = validator.validate(replica.receive(), new Peer.OfClient(new ClientId(0)));
         Request question =
                 (Request) ((Validation.Accepted) validation).message().message();
         Result usable = Result.ok(Bytes.wrap(Counter.add(question.id().session())));
-        replica.send(cluster.replicaSealer(id)
+        replica.send(keys.replicaSealer(id)
                 .seal(new Reply(new ReplicaId(id), View.ZERO, question.id(), usable))
                 .frame());
     }
@@ -103,7 +95,7 @@ class ClientTest {
     /** Operations are gathered for a moment, to share a signature; an ordered read that was called later overtook them. */
     @Test
     void operationsAreOrderedInTheOrderOfTheCalls() throws IOException {
-        LocalCluster cluster = started(1, Patience.limits());
+        start(1, Patience.limits());
         try (BftClient client = cluster.connect(0)) {
             // Called on the client's own thread, so that both calls are there before it does anything.
             CompletableFuture<byte[]> read = client.invoke(Counter.add(1)).thenCompose(one -> {
@@ -117,7 +109,7 @@ class ClientTest {
     @Test
     void theFirstRequestsOfNewClientsNeedNoRetransmission() throws IOException {
         // Longer than the test may take.
-        LocalCluster cluster = started(32, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
+        start(32, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
         List<BftClient> clients = new ArrayList<>();
         List<CompletableFuture<byte[]>> results = new ArrayList<>();
         for (int id = 0; id < 32; id++) {
@@ -135,7 +127,7 @@ class ClientTest {
 
     @Test
     void clientsOfOneIdentityHaveSessionsOfTheirOwn() throws IOException {
-        LocalCluster cluster = started(1, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
+        start(1, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
         try (BftClient first = cluster.connect(0);
                 BftClient second = cluster.connect(0)) {
             for (int round = 0; round < 20; round++) {
@@ -149,11 +141,12 @@ class ClientTest {
     /** The client's clock was decades ahead when its first sessions began, and is right now. */
     @Test
     void aClientWhoseClockWasSetBackIsServed() throws IOException {
-        LocalCluster cluster = started(1, Patience.limits().with(Limit.SESSIONS_PER_CLIENT, 2));
+        start(1, Patience.limits().with(Limit.SESSIONS_PER_CLIENT, 2));
+        ClusterKeys keys = ClusterKeys.of(cluster);
         for (long session = 4_070_000_000_000_000L; session < 4_070_000_000_000_004L; session++) {
             RequestId id = new RequestId(new ClientId(0), session, 1);
-            try (TestPeer earlier = TestPeer.member(cluster, cluster.port(0), cluster.client(0), session)) {
-                earlier.send(cluster.clientSealer(0)
+            try (TestPeer earlier = TestPeer.member(keys, keys.port(0), keys.client(0), session)) {
+                earlier.send(keys.clientSealer(0)
                         .seal(new Request(id, Bytes.wrap(Counter.add(1))))
                         .frame());
                 earlier.receive();
@@ -168,20 +161,21 @@ class ClientTest {
 
     @Test
     void aClientThatWasThereBeforeTheReplicasIsServedOnceTheyCome() throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
+        cluster = TestCluster.of(Counter::new)
+                .limit(Limit.CLIENT_RETRY, 600_000)
+                .manualStart()
+                .open();
         try (BftClient client = cluster.connect(0)) {
             CompletableFuture<byte[]> result = client.invoke(Counter.add(7));
-            for (int id = 0; id < 4; id++) {
-                replicas.add(cluster.start(id));
-            }
+            cluster.startAll();
             assertThat(Counter.sum(result.join())).isEqualTo(7);
         }
     }
 
     @Test
     void closeFailsWhatIsUnderWayAndWhatComesLater() throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1);
-        BftClient client = cluster.connect(0);
+        ClusterKeys keys = ClusterKeys.of(4, 1);
+        BftClient client = keys.connect(0);
         CompletableFuture<byte[]> underWay = client.invoke(new byte[0]);
         var inspections = client.inspect();
         client.close();
@@ -193,7 +187,7 @@ class ClientTest {
 
     @Test
     void closeMayBeCalledWhereAResultIsCompleted() throws Exception {
-        LocalCluster cluster = started(1, Patience.limits());
+        start(1, Patience.limits());
         BftClient client = cluster.connect(0);
         client.invoke(Counter.add(1)).thenRun(client::close).get();
         assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.CLOSED);
@@ -201,8 +195,8 @@ class ClientTest {
 
     @Test
     void inspectionOfAReplicaThatIsNotThereTimesOut() throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1);
-        replicas.add(cluster.start(2));
+        cluster = TestCluster.of(Counter::new).manualStart().open();
+        cluster.start(2);
         try (BftClient client = cluster.connect(0)) {
             assertThat(Patience.inspect(client, 2).replica()).isEqualTo(new ReplicaId(2));
             assertFails(() -> client.inspect().get(new ReplicaId(0)).join(), Reason.TIMEOUT);
@@ -211,16 +205,16 @@ class ClientTest {
 
     @Test
     void invocationTimesOutWithoutAQuorum() throws IOException {
-        LocalCluster cluster = LocalCluster.of(
+        ClusterKeys keys = ClusterKeys.of(
                 4, 1, Patience.limits().with(Limit.CLIENT_RETRY, 50).with(Limit.CLIENT_TIMEOUT, 100));
-        try (BftClient client = cluster.connect(0)) {
+        try (BftClient client = keys.connect(0)) {
             assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.TIMEOUT);
         }
     }
 
     @Test
     void theOperationLimitHoldsToTheByte() throws IOException {
-        LocalCluster cluster = started(1, Patience.limits().with(Limit.MAX_OPERATION_BYTES, 8));
+        start(1, Patience.limits().with(Limit.MAX_OPERATION_BYTES, 8));
         try (BftClient client = cluster.connect(0)) {
             assertThat(Counter.sum(client.invoke(Counter.add(3)).join())).isEqualTo(3);
             assertThatThrownBy(() -> client.invoke(new byte[9]))
@@ -231,7 +225,7 @@ class ClientTest {
 
     @Test
     void aServiceThatThrowsIsReportedAsSuch() throws IOException {
-        LocalCluster cluster = started(1, Patience.limits());
+        start(1, Patience.limits());
         try (BftClient client = cluster.connect(0)) {
             // Not the 8 bytes that the counter takes.
             assertFails(() -> client.invoke(new byte[1]).join(), Reason.SERVICE_FAILED);
@@ -241,8 +235,8 @@ class ClientTest {
 
     @Test
     void tooManyWaitingInvocationsAreRefused() throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1, Patience.limits().with(Limit.REQUESTS_PER_SESSION, 1));
-        try (BftClient client = cluster.connect(0)) {
+        ClusterKeys keys = ClusterKeys.of(4, 1, Patience.limits().with(Limit.REQUESTS_PER_SESSION, 1));
+        try (BftClient client = keys.connect(0)) {
             List<CompletableFuture<byte[]>> waiting = new ArrayList<>();
             for (int i = 0; i < 65; i++) {
                 waiting.add(client.invoke(Counter.add(1)));

@@ -15,8 +15,8 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.testing.LocalCluster;
-import dev.quorate.testing.Patience;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster of which one replica and one client never read what they are sent. */
 @Tag("long")
@@ -32,6 +33,15 @@ class DeafPeersTest {
     private static final int DEAF = 0;
 
     private static final int LARGE_BYTES = 512 << 10;
+
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Talker::new)
+            // So that little fits into a queue.
+            .limit(Limit.MAX_BATCH_REQUESTS, 4)
+            // So that each replica sends the whole of each result.
+            .limit(Limit.WHOLE_REPLY_BYTES, LARGE_BYTES)
+            .manualStart()
+            .build();
 
     private final List<AutoCloseable> open = new ArrayList<>();
 
@@ -45,34 +55,21 @@ class DeafPeersTest {
     @Test
     @DisplayName("N11 a replica and a client that never read slow nobody down")
     void n11WhoNeverReadsSlowsNobodyDown() throws Exception {
-        LocalCluster cluster = LocalCluster.of(
-                4,
-                2,
-                Patience.limits()
-                        // So that little fits into a queue.
-                        .with(Limit.MAX_BATCH_REQUESTS, 4)
-                        // So that each replica sends the whole of each result.
-                        .with(Limit.WHOLE_REPLY_BYTES, LARGE_BYTES));
-        List<Replica> replicas = new ArrayList<>();
+        ClusterKeys keys = ClusterKeys.of(cluster);
+        List<Replica> replicas = List.of(cluster.start(1), cluster.start(2), cluster.start(3));
         List<TestPeer> deafClient = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            Replica replica = cluster.builder(id).service(new Talker()).start();
-            replicas.add(replica);
-            open.add(0, replica);
-        }
-        for (int id = 1; id <= 3; id++) {
-            open.add(0, TestPeer.member(cluster, cluster.port(id), cluster.replica(DEAF), 0));
-            TestPeer connection = TestPeer.member(cluster, cluster.port(id), cluster.client(1), 1);
+            open.add(0, TestPeer.member(keys, keys.port(id), keys.replica(DEAF), 0));
+            TestPeer connection = TestPeer.member(keys, keys.port(id), keys.client(1), 1);
             deafClient.add(connection);
             open.add(0, connection);
         }
         for (Replica replica : replicas) {
             eventually().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(DEAF)));
         }
-        BftClient client = cluster.connect(0);
-        open.add(0, client);
+        BftClient client = cluster.client(0);
         client.invoke(new byte[1]).get();
-        Bytes request = cluster.clientSealer(1)
+        Bytes request = keys.clientSealer(1)
                 .seal(new Request(new RequestId(new ClientId(1), 1, 1), Bytes.wrap(new byte[1])))
                 .frame();
         deafClient.get(0).send(request);

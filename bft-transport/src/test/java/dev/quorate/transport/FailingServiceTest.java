@@ -13,17 +13,16 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Services that fail, or hang, in a cluster of real replicas. */
 class FailingServiceTest {
@@ -31,36 +30,31 @@ class FailingServiceTest {
     private static final long FATAL = 13;
     private static final long ENDLESS = 17;
 
-    private final List<Replica> replicas = new ArrayList<>();
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Counter::new).manualStart().build();
+
     private final CountDownLatch reached = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private LocalCluster cluster;
+
     private BftClient client;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = LocalCluster.of(4, 1);
-        for (int id = 0; id < 4; id++) {
-            Replica.Builder builder = cluster.builder(id);
-            if (id == VICTIM) {
-                builder = builder.service(new Failing()).listener(new ReplicaListener() {
-                    @Override
-                    public void stopped() {
-                        stopped.countDown();
-                    }
-                });
+    void start() {
+        ReplicaListener listener = new ReplicaListener() {
+            @Override
+            public void stopped() {
+                stopped.countDown();
             }
-            replicas.add(builder.start());
-        }
-        client = cluster.connect(0);
+        };
+        cluster.start(VICTIM, new Failing(), builder -> builder.listener(listener));
+        cluster.startAll();
+        client = cluster.client(0);
     }
 
     @AfterEach
-    void close() {
+    void release() {
         released.countDown();
-        client.close();
-        replicas.forEach(Replica::close);
     }
 
     private void add(long number, long sum) {
@@ -80,18 +74,18 @@ class FailingServiceTest {
                             e -> assertThat(e.reason()).isEqualTo(InvocationException.Reason.SERVICE_FAILED));
         }
         add(1, 2);
-        assertThat(replicas).allMatch(Replica::isRunning);
     }
 
     @Test
     @DisplayName("L7 an Error stops the replica that gets it, and nobody else")
     void l7AnErrorStopsTheReplica() throws InterruptedException {
+        cluster.allowHalts();
         add(1, 1);
         add(FATAL, 14);
         stopped.await();
-        assertThat(replicas.get(VICTIM).isRunning()).isFalse();
+        assertThat(cluster.replica(VICTIM).isRunning()).isFalse();
         add(1, 15);
-        assertThat(replicas.subList(0, VICTIM)).allMatch(Replica::isRunning);
+        assertThat(cluster.replicas()).hasSize(3);
     }
 
     @Test
@@ -99,7 +93,7 @@ class FailingServiceTest {
     void l7AHangingServiceHoldsUpNobody() throws InterruptedException {
         add(ENDLESS, 17);
         reached.await();
-        Replica hanging = replicas.get(VICTIM);
+        Replica hanging = cluster.replica(VICTIM);
         for (int i = 1; i <= 10; i++) {
             add(1, 17 + i);
         }
@@ -107,18 +101,14 @@ class FailingServiceTest {
         assertThat(hanging.status().executed().value()).isZero();
 
         // Its vote is needed: without the primary there are no more than a quorum.
-        replicas.get(0).close();
+        cluster.kill(0);
         add(1, 28);
         eventually().until(() -> hanging.status().view().compareTo(View.ZERO) > 0);
         assertThat(hanging.status().executed().value()).isZero();
         assertThat(hanging.isRunning()).isTrue();
 
         released.countDown();
-        eventually()
-                .until(() -> hanging.status()
-                                .executed()
-                                .compareTo(replicas.get(1).status().executed())
-                        >= 0);
+        cluster.awaitCaughtUp();
         add(1, 29);
     }
 

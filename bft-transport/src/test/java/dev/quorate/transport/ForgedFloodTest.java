@@ -12,8 +12,9 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.proto.Wire;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +23,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster at which a client throws what it cannot have signed. */
 @Tag("long")
 class ForgedFloodTest {
     private static final int OPERATIONS = 100;
     private static final int FORGED = 500;
+
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Counter::new).build();
 
     private final List<AutoCloseable> open = new ArrayList<>();
 
@@ -41,18 +46,14 @@ class ForgedFloodTest {
     @Test
     @DisplayName("X5 a flood of bad signatures holds up nobody else")
     void x5AFloodOfBadSignatures() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 2);
-        List<Replica> replicas = new ArrayList<>();
-        for (int id = 0; id < 4; id++) {
-            replicas.add(cluster.start(id));
-            open.add(0, replicas.get(id));
-        }
+        ClusterKeys keys = ClusterKeys.of(cluster);
+        List<Replica> replicas = cluster.replicas();
         AtomicBoolean enough = new AtomicBoolean();
         List<Thread> floods = new ArrayList<>();
         for (int id = 0; id < 4; id++) {
-            TestPeer peer = TestPeer.member(cluster, cluster.port(id), cluster.client(1), 1);
+            TestPeer peer = TestPeer.member(keys, keys.port(id), keys.client(1), 1);
             open.add(0, peer);
-            floods.add(new Thread(() -> flood(cluster, peer, enough)));
+            floods.add(new Thread(() -> flood(keys, peer, enough)));
         }
         floods.forEach(Thread::start);
         try (BftClient client = cluster.connect(0)) {
@@ -75,20 +76,20 @@ class ForgedFloodTest {
     }
 
     /** As fast as the replica takes it. */
-    private static void flood(LocalCluster cluster, TestPeer peer, AtomicBoolean enough) {
+    private static void flood(ClusterKeys keys, TestPeer peer, AtomicBoolean enough) {
         try {
             for (long number = 1; !enough.get(); number++) {
-                peer.send(forged(cluster, number));
+                peer.send(forged(keys, number));
             }
         } catch (IOException e) {
             // The replica may have had enough of it.
         }
     }
 
-    private static Bytes forged(LocalCluster cluster, long number) throws InvalidProtocolBufferException {
+    private static Bytes forged(ClusterKeys keys, long number) throws InvalidProtocolBufferException {
         Request request = new Request(new RequestId(new ClientId(1), 1, number), Bytes.wrap(Counter.add(1_000)));
         Wire.Envelope sealed = Wire.Envelope.parseFrom(
-                cluster.clientSealer(1).seal(request).frame().toArray());
+                keys.clientSealer(1).seal(request).frame().toArray());
         byte[] signature = sealed.getSignature().toByteArray();
         signature[3] ^= 1;
         return Bytes.wrap(sealed.toBuilder()

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.MessageLite;
-import dev.quorate.core.BftClient;
-import dev.quorate.core.Replica;
 import dev.quorate.core.runtime.RuntimeProvider;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.security.Security;
@@ -24,13 +22,9 @@ class HostApplicationTest {
     void channelsStandWithBouncyCastleFirstInTheListOfProviders() throws Exception {
         BouncyCastleProvider first = new BouncyCastleProvider();
         assertThat(Security.insertProviderAt(first, 1)).isEqualTo(1);
-        try {
-            LocalCluster cluster = LocalCluster.of(1, 1);
-            try (Replica replica = cluster.start(0);
-                    BftClient client = cluster.connect(0)) {
-                assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
-                assertThat(replica.isRunning()).isTrue();
-            }
+        try (TestCluster cluster = TestCluster.of(Counter::new).replicas(1).open()) {
+            assertThat(Counter.sum(cluster.client(0).invoke(Counter.add(1)).join()))
+                    .isEqualTo(1);
         } finally {
             Security.removeProvider(first.getName());
         }

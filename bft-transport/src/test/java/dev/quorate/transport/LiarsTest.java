@@ -6,24 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
-import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whoever vouches for a wrong state is named by the others, not only by itself. */
 class LiarsTest {
     private static final int LIAR = 3;
+
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Counter::new)
+            .limit(Limit.CHECKPOINT_INTERVAL, 2)
+            .limit(Limit.WINDOW, 4)
+            .manualStart()
+            .build();
 
     /** Counts like the others, and lies about something. */
     private static final class Liar implements ReplicatedService {
@@ -65,22 +71,14 @@ class LiarsTest {
     @EnumSource
     @DisplayName(
             "G2 a replica with a wrong state or wrong results is named by the others, and by the status that clients get")
-    void g2AWrongStateIsNamedByTheOthers(Lie lie) throws IOException {
-        LocalCluster cluster = LocalCluster.of(
-                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4));
-        List<Replica> replicas = new ArrayList<>();
-        try (BftClient client = cluster.connect(0)) {
-            for (int id = 0; id < 4; id++) {
-                Replica.Builder builder = cluster.builder(id);
-                replicas.add((id == LIAR ? builder.service(new Liar(lie)) : builder).start());
-            }
-            eventually().until(() -> {
-                client.invoke(Counter.add(1)).join();
-                return replicas.get(0).status().faulty().equals(List.of(new ReplicaId(LIAR)));
-            });
-            assertThat(Patience.inspect(client, 0).faulty()).containsExactly(new ReplicaId(LIAR));
-        } finally {
-            replicas.forEach(Replica::close);
-        }
+    void g2AWrongStateIsNamedByTheOthers(Lie lie) {
+        cluster.start(LIAR, new Liar(lie));
+        cluster.startAll();
+        BftClient client = cluster.client(0);
+        eventually().until(() -> {
+            client.invoke(Counter.add(1)).join();
+            return cluster.replica(0).status().faulty().equals(List.of(new ReplicaId(LIAR)));
+        });
+        assertThat(Patience.inspect(client, 0).faulty()).containsExactly(new ReplicaId(LIAR));
     }
 }

@@ -23,8 +23,8 @@ import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -44,11 +44,20 @@ import org.junit.jupiter.api.parallel.Isolated;
 class LifecycleTest {
     private static final TimerId TIMER = new TimerId(TimerId.Kind.STATUS, View.ZERO);
 
-    private LocalCluster cluster;
+    private ClusterKeys cluster;
 
     @BeforeEach
     void configure() throws IOException {
-        cluster = LocalCluster.of(4, 4);
+        cluster = ClusterKeys.of(4, 4);
+    }
+
+    /** This class tests the builder and {@link Replica#close} themselves, on replicas without a store. */
+    private Replica start(int id) throws IOException {
+        return Replica.builder()
+                .cluster(cluster.config())
+                .identity(cluster.replica(id))
+                .service(new Counter())
+                .start();
     }
 
     private static Set<String> ourThreads() {
@@ -63,7 +72,7 @@ class LifecycleTest {
         eventually().until(() -> ourThreads().isEmpty());
         List<AutoCloseable> all = new ArrayList<>();
         for (int id = 0; id < 4; id++) {
-            all.add(cluster.start(id));
+            all.add(start(id));
         }
         BftClient first = cluster.connect(0);
         BftClient second = cluster.connect(1);
@@ -92,7 +101,7 @@ class LifecycleTest {
 
     @Test
     void anInterruptDoesNotKeepAReplicaFromBeingClosed() throws IOException {
-        Replica replica = cluster.start(0);
+        Replica replica = start(0);
         Thread.currentThread().interrupt();
         replica.close();
         assertThat(Thread.interrupted()).isTrue();
@@ -101,8 +110,8 @@ class LifecycleTest {
 
     @Test
     void aPortInUseIsSaidAndLeavesNothingBehind() throws IOException {
-        try (Replica first = cluster.start(0)) {
-            assertThatThrownBy(() -> cluster.start(0))
+        try (Replica first = start(0)) {
+            assertThatThrownBy(() -> start(0))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("replica 0 cannot listen at 127.0.0.1:" + cluster.port(0));
             assertThat(first.isRunning()).isTrue();
@@ -114,11 +123,11 @@ class LifecycleTest {
     void keysThatAreNotInTheConfigurationAreRefused() {
         assertThatThrownBy(() -> Replica.builder()
                         .cluster(cluster.config())
-                        .identity(LocalCluster.newIdentity())
+                        .identity(ClusterKeys.newIdentity())
                         .service(new Counter())
                         .start())
                 .isInstanceOf(ConfigException.class);
-        assertThatThrownBy(() -> BftClient.connect(cluster.config(), LocalCluster.newIdentity()))
+        assertThatThrownBy(() -> BftClient.connect(cluster.config(), ClusterKeys.newIdentity()))
                 .isInstanceOf(ConfigException.class);
         eventually().until(() -> ourThreads().isEmpty());
     }

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterChange;
-import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.RejectionReason;
@@ -16,38 +13,38 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaListener;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.junit.TestClusterBuilder;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
-import dev.quorate.testing.Patience;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Every call that a listener gets, in a scenario that causes it. */
 class ListenerTest {
     private final List<String> heard = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> open = new ArrayList<>();
+
+    @AutoClose
+    private TestCluster cluster;
 
     @AfterEach
     void close() throws Exception {
@@ -56,10 +53,19 @@ class ListenerTest {
         }
     }
 
-    private Replica start(Replica.Builder builder) throws IOException {
-        Replica replica = builder.start();
-        open.add(replica);
-        return replica;
+    private void create(int checkpointInterval) {
+        cluster = counters()
+                .limit(Limit.CHECKPOINT_INTERVAL, checkpointInterval)
+                .limit(Limit.WINDOW, 2 * checkpointInterval)
+                .open();
+    }
+
+    private static TestClusterBuilder counters() {
+        return TestCluster.of(Counter::new).manualStart();
+    }
+
+    private Replica start(int number, ReplicaListener listener) {
+        return cluster.start(number, new Counter(), builder -> builder.listener(listener));
     }
 
     private static void add(BftClient client, long number) throws Exception {
@@ -68,9 +74,8 @@ class ListenerTest {
 
     @Test
     void whatBecomesOfARequestOfCheckpointsAndOfThePrimary() throws Exception {
-        LocalCluster cluster = LocalCluster.of(
-                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 1).with(Limit.WINDOW, 2));
-        Replica primary = start(cluster.builder(0));
+        create(1);
+        cluster.start(0);
         // Any of the backups may be the one that only follows the others.
         List<ReplicaId> suspects = new CopyOnWriteArrayList<>();
         ReplicaListener suspicions = new ReplicaListener() {
@@ -79,67 +84,49 @@ class ListenerTest {
                 suspects.add(peer);
             }
         };
-        start(cluster.builder(1).listener(new Words()));
-        start(cluster.builder(2).listener(suspicions));
-        start(cluster.builder(3).listener(suspicions));
-        BftClient client = cluster.connect(0);
-        open.add(client);
+        start(1, new Words());
+        start(2, suspicions);
+        start(3, suspicions);
+        BftClient client = cluster.client(0);
         add(client, 1);
         // The others may be done with a checkpoint before this replica is.
         eventually().until(() -> heard.containsAll(List.of("stable 1", "executed 0/1 at 1")));
         assertThat(heard).containsSubsequence("ordered 0/1 at 1", "executed 0/1 at 1");
-        primary.close();
+        cluster.kill(0);
         add(client, 2);
         eventually().until(() -> heard.contains("executed 0/2 at 2"));
         assertThat(heard)
                 .containsSubsequence("left for view 1", "view 1 of replica 1", "replica 1 instead of replica 0")
                 .containsSubsequence("received 0/2", "ordered 0/2 at 2", "executed 0/2 at 2");
         eventually().until(() -> suspects.contains(new ReplicaId(0)));
-        client.close();
-        open.get(1).close();
+        cluster.kill(1);
         assertThat(heard).endsWith("stopped");
     }
 
     /** The first primary rotates, so the fourth change leads back to view 0. The listener's replica restarts in view 2. */
     @Test
-    void thePrimaryChangesWithEveryEpoch(@TempDir Path store) throws Exception {
-        LocalCluster cluster = LocalCluster.of(
-                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 1).with(Limit.WINDOW, 2));
-        Supplier<Replica.Builder> listening =
-                () -> cluster.builder(1).storage(FileStore.in(store)).listener(new Words());
-        Replica first = start(listening.get().bootstrap(true));
-        for (int id : new int[] {0, 2, 3}) {
-            start(cluster.builder(id));
-        }
-        BftClient client = cluster.connect(0);
-        open.add(client);
-        List<Identity> keys = List.of(cluster.replica(0), cluster.replica(1), cluster.replica(2));
-        ClusterConfig config = cluster.config();
+    void thePrimaryChangesWithEveryEpoch() {
+        create(1);
+        start(1, new Words());
+        cluster.startAll();
         for (int epoch = 1; epoch <= 4; epoch++) {
-            ClusterConfig next =
-                    ClusterChange.of(config).limit(Limit.WINDOW, 2 + epoch).next();
-            config = client.change(SignedChange.of(config, next, keys)).get();
+            int window = 2 + epoch;
+            cluster.change(next -> next.limit(Limit.WINDOW, window));
             String change = "replica " + epoch % 4 + " instead of replica " + (epoch - 1);
             eventually().until(() -> heard.contains(change));
             if (epoch == 2) {
-                first.close();
-                start(listening.get());
+                cluster.stop(1);
+                start(1, new Words());
             }
         }
     }
 
     @Test
     void aStateThatDiffersAndItsRepair() throws Exception {
-        LocalCluster cluster = LocalCluster.of(
-                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4));
-        start(cluster.builder(0));
-        start(cluster.builder(1));
-        start(cluster.builder(2));
-        Replica wrong = start(cluster.builder(3).service(new Wrong()).listener(new Words()));
-        // Or else the others may reach the checkpoint without it.
-        eventually().until(() -> wrong.status().connectedReplicas().size() == 3);
-        BftClient client = cluster.connect(0);
-        open.add(client);
+        create(2);
+        cluster.start(3, new Wrong(), builder -> builder.listener(new Words()));
+        cluster.startAll();
+        BftClient client = cluster.client(0);
         add(client, 1);
         add(client, 1);
         eventually().until(() -> heard.stream().anyMatch(words -> words.startsWith("fetched")));
@@ -149,21 +136,18 @@ class ListenerTest {
     @Test
     @DisplayName("G3 too many replicas have another state: nothing goes on, and the listener is told who has which")
     void g3TooManyStatesThatDiffer() throws Exception {
-        LocalCluster cluster = LocalCluster.of(
-                4,
-                1,
-                Patience.limits()
-                        .with(Limit.STATUS_INTERVAL, 10)
-                        .with(Limit.IDLE_STATUS_INTERVAL, 10)
-                        .with(Limit.CHECKPOINT_INTERVAL, 1)
-                        .with(Limit.WINDOW, 2)
-                        .with(Limit.MAX_BATCH_REQUESTS, 1));
-        Replica right = start(cluster.builder(0).listener(new Words()));
-        start(cluster.builder(1));
-        start(cluster.builder(2).service(new Wrong()));
-        start(cluster.builder(3).service(new Wrong()));
-        BftClient client = cluster.connect(0);
-        open.add(client);
+        cluster = counters()
+                .limit(Limit.STATUS_INTERVAL, 10)
+                .limit(Limit.IDLE_STATUS_INTERVAL, 10)
+                .limit(Limit.CHECKPOINT_INTERVAL, 1)
+                .limit(Limit.WINDOW, 2)
+                .limit(Limit.MAX_BATCH_REQUESTS, 1)
+                .open();
+        Replica right = start(0, new Words());
+        cluster.start(1);
+        cluster.start(2, new Wrong());
+        cluster.start(3, new Wrong());
+        BftClient client = cluster.client(0);
         for (int i = 0; i < 3; i++) {
             client.invoke(Counter.add(1)).exceptionally(e -> null);
         }
@@ -176,47 +160,49 @@ class ListenerTest {
 
     @Test
     void requestsThatAreNotKeptOrPassedOver() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 1);
-        for (int id = 1; id < 4; id++) {
-            start(id == 1 ? cluster.builder(1).listener(new Words()) : cluster.builder(id));
-        }
+        cluster = counters().open();
+        ClusterKeys keys = ClusterKeys.of(cluster);
+        start(1, new Words());
+        cluster.start(2);
+        cluster.start(3);
         // The primary is played here: it proposes a session's second request before its first.
         List<TestPeer> primary = new ArrayList<>();
         for (int id = 1; id < 4; id++) {
-            TestPeer peer = TestPeer.member(cluster, cluster.port(id), cluster.replica(0), 0);
+            TestPeer peer = TestPeer.member(keys, keys.port(id), keys.replica(0), 0);
             open.add(peer);
             primary.add(peer);
         }
         SequenceNumber first = new SequenceNumber(1);
         Verified<PrePrepare> proposal =
-                cluster.replicaSealer(0).seal(prePrepare(first, List.of(request(cluster, 2), request(cluster, 1))));
+                keys.replicaSealer(0).seal(prePrepare(first, List.of(request(keys, 2), request(keys, 1))));
         for (TestPeer peer : primary) {
             peer.send(proposal.frame());
         }
         eventually().until(() -> heard.contains("executed 0/1 at 1"));
         assertThat(heard).contains("passed over 0/2 at 1").doesNotContain("executed 0/2 at 1");
 
-        TestPeer client = TestPeer.member(cluster, cluster.port(1), cluster.client(0), 77);
+        TestPeer client = TestPeer.member(keys, keys.port(1), keys.client(0), 77);
         open.add(client);
-        client.send(request(cluster, 1000).frame());
+        client.send(request(keys, 1000).frame());
         eventually().until(() -> heard.contains("dropped 0/1000: " + RejectionReason.QUOTA_EXCEEDED));
     }
 
     @Test
     void aPrimaryThatSaysTwoThings() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 1);
-        start(cluster.builder(1).listener(new Words()));
-        TestPeer primary = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0);
+        cluster = counters().open();
+        ClusterKeys keys = ClusterKeys.of(cluster);
+        start(1, new Words());
+        TestPeer primary = TestPeer.member(keys, keys.port(1), keys.replica(0), 0);
         open.add(primary);
         for (long number = 1; number <= 2; number++) {
-            PrePrepare proposal = prePrepare(new SequenceNumber(1), List.of(request(cluster, number)));
-            primary.send(cluster.replicaSealer(0).seal(proposal).frame());
+            PrePrepare proposal = prePrepare(new SequenceNumber(1), List.of(request(keys, number)));
+            primary.send(keys.replicaSealer(0).seal(proposal).frame());
         }
         eventually().until(() -> heard.contains("suspects replica 0: it signed two things that contradict each other"));
     }
 
-    private static Verified<Request> request(LocalCluster cluster, long number) {
-        return cluster.clientSealer(0)
+    private static Verified<Request> request(ClusterKeys keys, long number) {
+        return keys.clientSealer(0)
                 .seal(new Request(new RequestId(new ClientId(0), 77, number), Bytes.wrap(Counter.add(1))));
     }
 
@@ -227,9 +213,8 @@ class ListenerTest {
 
     @Test
     void aListenerMayCloseItsReplicaAndThrow() throws Exception {
-        LocalCluster cluster = LocalCluster.of(1, 1);
-        Replica[] replica = new Replica[1];
-        replica[0] = start(cluster.builder(0).listener(new ReplicaListener() {
+        cluster = counters().replicas(1).open();
+        start(0, new ReplicaListener() {
             @Override
             public void requestReceived(RequestKey request) {
                 throw new IllegalStateException("a test says so");
@@ -237,19 +222,18 @@ class ListenerTest {
 
             @Override
             public void requestExecuted(RequestKey request, SequenceNumber sequenceNumber) {
-                replica[0].close();
+                cluster.replica(0).close();
             }
 
             @Override
             public void stopped() {
                 heard.add("stopped");
             }
-        }));
-        BftClient client = cluster.connect(0);
-        open.add(client);
+        });
+        BftClient client = cluster.client(0);
         add(client, 1);
         eventually().until(() -> heard.contains("stopped"));
-        assertThat(replica[0].isRunning()).isFalse();
+        assertThat(cluster.replica(0).isRunning()).isFalse();
     }
 
     /** Whoever adds one to each number has another state than the others. */

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.util.List;
@@ -30,12 +30,12 @@ class LogFloodTest {
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("dev.quorate.transport");
     private final Lines lines = new Lines();
-    private LocalCluster cluster;
+    private ClusterKeys cluster;
     private NettyReplica replica;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = LocalCluster.of(SELF + 1, CLIENT + 1);
+        cluster = ClusterKeys.of(SELF + 1, CLIENT + 1);
         replica = ReplicaRig.start(cluster, SELF, new FakeProtocol());
         logger.setLevel(Level.INFO);
         lines.start();

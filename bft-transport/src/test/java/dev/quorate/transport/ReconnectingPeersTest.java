@@ -15,7 +15,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.NettyReplica;
@@ -38,7 +38,7 @@ class ReconnectingPeersTest {
         }
         return List.of();
     });
-    private LocalCluster cluster;
+    private ClusterKeys cluster;
     private NettyReplica replica;
 
     private void awaitGate() {
@@ -51,7 +51,7 @@ class ReconnectingPeersTest {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = LocalCluster.of(4, 1);
+        cluster = ClusterKeys.of(4, 1);
         TransportLimits limits = TransportLimits.of(cluster.config());
         replica = ReplicaRig.start(cluster, SELF, protocol, ReplicaRig.withClients(limits, 2, 2));
     }

@@ -14,8 +14,8 @@ import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
@@ -26,27 +26,27 @@ import java.util.Optional;
 public final class ReplicaRig {
     private ReplicaRig() {}
 
-    public static NettyReplica start(LocalCluster cluster, int id, ReplicaProtocol protocol) throws IOException {
+    public static NettyReplica start(ClusterKeys cluster, int id, ReplicaProtocol protocol) throws IOException {
         return start(cluster, id, protocol, TransportLimits.of(cluster.config()));
     }
 
-    public static NettyReplica start(LocalCluster cluster, int id, ReplicaProtocol protocol, TransportLimits limits)
+    public static NettyReplica start(ClusterKeys cluster, int id, ReplicaProtocol protocol, TransportLimits limits)
             throws IOException {
         return start(cluster, id, protocol, limits, new Counter(), ReplicaObserver.NONE);
     }
 
-    public static NettyReplica start(LocalCluster cluster, int id, ReplicaProtocol protocol, ReplicatedService service)
+    public static NettyReplica start(ClusterKeys cluster, int id, ReplicaProtocol protocol, ReplicatedService service)
             throws IOException {
         return start(cluster, id, protocol, TransportLimits.of(cluster.config()), service, ReplicaObserver.NONE);
     }
 
-    public static NettyReplica start(LocalCluster cluster, int id, ReplicaProtocol protocol, ReplicaObserver observer)
+    public static NettyReplica start(ClusterKeys cluster, int id, ReplicaProtocol protocol, ReplicaObserver observer)
             throws IOException {
         return start(cluster, id, protocol, TransportLimits.of(cluster.config()), new Counter(), observer);
     }
 
     private static NettyReplica start(
-            LocalCluster cluster,
+            ClusterKeys cluster,
             int id,
             ReplicaProtocol protocol,
             TransportLimits limits,

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
-import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
@@ -16,8 +15,8 @@ import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.testing.LocalCluster;
-import dev.quorate.testing.Patience;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.trace.BoundedTrace;
 import dev.quorate.trace.HtmlTrace;
 import dev.quorate.trace.ReplicaTrace;
@@ -27,7 +26,6 @@ import dev.quorate.trace.TraceEvent.MessageStep;
 import dev.quorate.trace.TraceEvent.NodeStep;
 import dev.quorate.trace.TraceEvent.OfMessage;
 import dev.quorate.trace.TraceEvent.OfNode;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real replicas over real sockets become a page. */
 class ReplicaTraceTest {
     private final BoundedTrace recorder = new BoundedTrace(100_000);
-    private final List<Replica> replicas = new ArrayList<>();
 
     private Trace trace() {
         return recorder.trace("Four real replicas", Map.of("where", "this process"));
@@ -63,25 +60,26 @@ class ReplicaTraceTest {
 
     @Test
     void aPageShowsMessagesExecutionsAndAViewChange(@TempDir Path dir) throws Exception {
-        LocalCluster cluster = LocalCluster.of(
-                4, 1, Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4));
-        ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);
-        try (BftClient client = cluster.connect(0)) {
+        try (TestCluster cluster = TestCluster.of(Echo::new)
+                .limit(Limit.CHECKPOINT_INTERVAL, 2)
+                .limit(Limit.WINDOW, 4)
+                .manualStart()
+                .open()) {
+            ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);
             for (int id = 0; id < 4; id++) {
-                replicas.add(start(cluster, id, observer));
+                start(cluster, id, observer);
             }
+            BftClient client = cluster.client(0);
             for (int i = 0; i < 3; i++) {
                 invoke(client, "operation " + i);
             }
-            replicas.get(0).close();
+            cluster.kill(0);
             invoke(client, "without the first primary");
             eventually()
                     .until(() -> steps(NodeStep.EXECUTED)
                                     .filter(event -> event.sequenceNumber().orElse(0) >= 4)
                                     .count()
                             >= 3);
-        } finally {
-            replicas.forEach(Replica::close);
         }
 
         Set<Long> sent = new HashSet<>();
@@ -112,7 +110,7 @@ class ReplicaTraceTest {
 
     @Test
     void anArrivalBelongsToTheLastSendingThatHasNotArrived() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 1);
+        ClusterKeys cluster = ClusterKeys.of(4, 1);
         AtomicLong clock = new AtomicLong();
         ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder, clock::incrementAndGet);
         ReplicaId sender = new ReplicaId(0);
@@ -139,7 +137,7 @@ class ReplicaTraceTest {
 
     @Test
     void sendingsThatNeverArriveAreForgottenSomeday() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 1);
+        ClusterKeys cluster = ClusterKeys.of(4, 1);
         ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);
         ReplicaId sender = new ReplicaId(0);
         ReplicaId receiver = new ReplicaId(1);
@@ -157,20 +155,20 @@ class ReplicaTraceTest {
 
     @Test
     void aHaltIsAViolation() throws Exception {
-        ReplicaTrace observer = new ReplicaTrace(LocalCluster.of(1, 1).config(), recorder);
+        ReplicaTrace observer = new ReplicaTrace(ClusterKeys.of(1, 1).config(), recorder);
         observer.applied(new ReplicaId(0), new Effect.Halt("a test says so"));
         assertThat(steps(NodeStep.VIOLATION).map(OfNode::description)).containsExactly("a test says so");
     }
 
     @Test
     void aReplicaThatStartsAgainIsShownSo() throws Exception {
-        LocalCluster cluster = LocalCluster.of(1, 1);
-        ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);
-        start(cluster, 0, observer).close();
-        try (Replica again = start(cluster, 0, observer);
-                BftClient client = cluster.connect(0)) {
-            invoke(client, "hello");
-            assertThat(again.isRunning()).isTrue();
+        try (TestCluster cluster =
+                TestCluster.of(Echo::new).replicas(1).manualStart().open()) {
+            ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);
+            start(cluster, 0, observer);
+            cluster.kill(0);
+            start(cluster, 0, observer);
+            invoke(cluster.client(0), "hello");
         }
         assertThat(steps(NodeStep.RESTARTED)).hasSize(1);
         assertThat(trace().events().stream().filter(OfMessage.class::isInstance).map(event -> event.inWords()))
@@ -178,8 +176,8 @@ class ReplicaTraceTest {
                 .anyMatch(words -> words.startsWith("replica 0 sends REPLY"));
     }
 
-    private static Replica start(LocalCluster cluster, int id, ReplicaTrace observer) throws IOException {
-        return cluster.builder(id).service(new Echo()).observer(observer).start();
+    private static void start(TestCluster cluster, int id, ReplicaTrace observer) {
+        cluster.start(id, new Echo(), builder -> builder.observer(observer));
     }
 
     private static final class Echo implements ReplicatedService {

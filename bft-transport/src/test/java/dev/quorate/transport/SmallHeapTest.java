@@ -9,7 +9,6 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
@@ -30,10 +29,9 @@ import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
-import dev.quorate.testing.Patience;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;
@@ -47,10 +45,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -72,8 +70,8 @@ class SmallHeapTest {
 
     private static final int CLIENTS = 9;
 
-    @TempDir
-    private Path folder;
+    @AutoClose
+    private TestCluster site;
 
     private final Bytes operation = Bytes.wrap(new byte[Limit.MAX_OPERATION_BYTES.defaultValue()]);
 
@@ -90,16 +88,13 @@ class SmallHeapTest {
     @CsvSource({"PBFT, 4", "MINBFT, 3"})
     @DisplayName("X4 a client and a primary that send all they can do not fill the memory of a replica")
     void x4NobodyFillsTheMemory(Protocol protocol, int replicas) throws Exception {
-        LocalCluster cluster = create(protocol, replicas);
+        ClusterKeys cluster = create(protocol, replicas);
         Process small = start(SMALL.value());
         floodWithProposals(cluster);
         floodWithRequests(cluster, connect(cluster, cluster.client(1), 1));
         // With replica 0 gone, nothing is ordered without the one with the small heap.
-        List<Replica> others = new ArrayList<>();
         for (int id = 2; id < replicas; id++) {
-            Replica other = SmallReplica.start(new ClusterFolder(folder), id);
-            open.add(other);
-            others.add(other);
+            site.start(id);
         }
         try (BftClient honest = cluster.connect(0)) {
             connectOften(cluster);
@@ -109,14 +104,14 @@ class SmallHeapTest {
                 assertThat(small.isAlive()).isTrue();
             }
         }
-        assertThat(others).allMatch(Replica::isRunning);
+        assertThat(site.replicas()).hasSize(replicas - 2);
         assertThat(small.isAlive()).isTrue();
     }
 
     /** Each state has other results than the one before, and the requests fill the window, the history and the pool. */
     @Test
     void x4AClientThatReplacesAllResultsBetweenCheckpointsDoesNotFillTheMemory() throws Exception {
-        LocalCluster cluster = create(Protocol.PBFT, 1);
+        ClusterKeys cluster = create(Protocol.PBFT, 1);
         Process small = start(0);
         try (TestPeer greedy = TestPeer.member(cluster, cluster.port(0), cluster.client(GREEDY.value()), 1);
                 BftClient honest = cluster.connect(0)) {
@@ -156,7 +151,7 @@ class SmallHeapTest {
     /** These results are just too small to be parts of their own, so each state has a copy of all of them. */
     @Test
     void x4ManySmallResultsDoNotFillTheMemory() throws Exception {
-        LocalCluster cluster = create(Protocol.PBFT, 1);
+        ClusterKeys cluster = create(Protocol.PBFT, 1);
         Process small = start(0);
         try (BftClient honest = cluster.connect(0)) {
             List<TestPeer> modest = new ArrayList<>();
@@ -180,7 +175,7 @@ class SmallHeapTest {
         assertThat(small.isAlive()).isTrue();
     }
 
-    private static List<Verified<Request>> oneOfEachSession(LocalCluster cluster, int client, long number) {
+    private static List<Verified<Request>> oneOfEachSession(ClusterKeys cluster, int client, long number) {
         return cluster.clientSealer(client)
                 .sealAll(LongStream.rangeClosed(1, Limit.SESSIONS_PER_CLIENT.defaultValue())
                         .mapToObj(session ->
@@ -193,7 +188,7 @@ class SmallHeapTest {
     }
 
     /** The largest requests over as many connections as there may be, of each only a part. */
-    private void connectOften(LocalCluster cluster) throws IOException {
+    private void connectOften(ClusterKeys cluster) throws IOException {
         for (int i = 0; i < CONNECTIONS; i++) {
             TestPeer connection = connect(cluster, cluster.client(1), 2 + i);
             connection.sendLength(operation.length());
@@ -202,7 +197,7 @@ class SmallHeapTest {
     }
 
     /** Small requests with large results, which the client never reads. */
-    private static void askForLargeResults(LocalCluster cluster, TestPeer client) throws IOException {
+    private static void askForLargeResults(ClusterKeys cluster, TestPeer client) throws IOException {
         for (int i = 0; i < LARGE_RESULTS; i++) {
             RequestId id = new RequestId(GREEDY, 1 + i / REQUESTS, 1 + i % REQUESTS);
             client.send(cluster.clientSealer(GREEDY.value())
@@ -212,7 +207,7 @@ class SmallHeapTest {
     }
 
     /** Requests without the first of their session, so that nothing can be done with them. */
-    private void floodWithRequests(LocalCluster cluster, TestPeer client) throws IOException {
+    private void floodWithRequests(ClusterKeys cluster, TestPeer client) throws IOException {
         for (long session = 1; session <= SESSIONS; session++) {
             for (Verified<Request> request : requests(cluster, session, 2, REQUESTS)) {
                 client.send(request.frame());
@@ -221,7 +216,7 @@ class SmallHeapTest {
     }
 
     /** The largest batches that there may be, one after the other. */
-    private void floodWithProposals(LocalCluster cluster) throws IOException {
+    private void floodWithProposals(ClusterKeys cluster) throws IOException {
         List<Verified<Request>> requests = requests(cluster, 1, 1, 3);
         Batch batch = Batches.of(requests, System.currentTimeMillis(), Bytes.EMPTY, Bytes.EMPTY);
         Optional<Usig> usig = usigOfPrimary(cluster.config());
@@ -243,31 +238,33 @@ class SmallHeapTest {
             return Optional.empty();
         }
         UsigConfig usig = config.usig().get();
-        UsigContext context = new UsigContext(new ClusterFolder(folder).usigDirectory(0), usig.settings());
+        UsigContext context = new UsigContext(site.folder().usigDirectory(0), usig.settings());
         return Optional.of(UsigProvider.named(usig.provider()).open(context, Optional.of(new KnownCounter(0, 0))));
     }
 
-    private TestPeer connect(LocalCluster cluster, Identity member, long session) throws IOException {
+    private TestPeer connect(ClusterKeys cluster, Identity member, long session) throws IOException {
         TestPeer peer = TestPeer.member(cluster, cluster.port(SMALL.value()), member, session);
         open.add(peer);
         return peer;
     }
 
-    private List<Verified<Request>> requests(LocalCluster cluster, long session, long first, long last) {
+    private List<Verified<Request>> requests(ClusterKeys cluster, long session, long first, long last) {
         List<Request> requests = LongStream.rangeClosed(first, last)
                 .mapToObj(number -> new Request(new RequestId(new ClientId(1), session, number), operation))
                 .toList();
         return cluster.clientSealer(1).sealAll(requests);
     }
 
-    private LocalCluster create(Protocol protocol, int replicas) throws IOException {
-        List<String> addresses = new ArrayList<>();
-        for (int id = 0; id < replicas; id++) {
-            addresses.add(Ports.address());
-        }
-        Limits patient = Patience.limits().with(Limit.CLIENT_TIMEOUT, 240_000);
-        Choices choices = new Choices(protocol, patient, false, "ed25519", Map.of("counter", "volatile"));
-        return LocalCluster.in(ClusterFolder.create(folder, choices, addresses, CLIENTS));
+    private ClusterKeys create(Protocol protocol, int replicas) throws IOException {
+        site = TestCluster.of(Generous::new)
+                .replicas(replicas)
+                .clients(CLIENTS)
+                .choices(
+                        usual -> new Choices(protocol, usual.limits(), false, "ed25519", Map.of("counter", "volatile")))
+                .limit(Limit.CLIENT_TIMEOUT, 240_000)
+                .manualStart()
+                .open();
+        return ClusterKeys.of(site);
     }
 
     private Process start(int id) throws IOException {
@@ -278,7 +275,7 @@ class SmallHeapTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         SmallReplica.class.getName(),
-                        folder.toString(),
+                        site.folder().path().toString(),
                         Integer.toString(id))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -326,7 +323,7 @@ class SmallHeapTest {
     static final class SmallReplica {
         private SmallReplica() {}
 
-        static Replica start(ClusterFolder folder, int id) throws IOException {
+        private static Replica start(ClusterFolder folder, int id) throws IOException {
             ClusterConfig config = folder.config();
             return Replica.builder()
                     .cluster(config)

@@ -5,7 +5,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.KeyCertificate;
 import java.io.ByteArrayOutputStream;
@@ -66,7 +66,7 @@ public final class TestPeer implements AutoCloseable {
     }
 
     /** Connected as a member of the cluster, HELLOs exchanged. */
-    public static TestPeer member(LocalCluster cluster, int port, Identity identity, long session) throws IOException {
+    public static TestPeer member(ClusterKeys cluster, int port, Identity identity, long session) throws IOException {
         TestPeer peer = tls(port, identity);
         peer.greet(cluster.config(), session);
         return peer;

@@ -18,19 +18,24 @@ import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.LocalCluster;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Clients that the replicas do not hear, or do not want. */
 class UnreachedClientTest {
     private final List<AutoCloseable> open = new ArrayList<>();
+
+    @AutoClose
+    private TestCluster cluster;
 
     @AfterEach
     void close() throws Exception {
@@ -39,12 +44,9 @@ class UnreachedClientTest {
         }
     }
 
-    private LocalCluster started(Limits limits) throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1, limits);
-        for (int id = 0; id < 4; id++) {
-            open.add(cluster.start(id));
-        }
-        return cluster;
+    private ClusterKeys start(Limits limits) throws IOException {
+        cluster = TestCluster.of(Counter::new).clients(1).limits(limits).open();
+        return ClusterKeys.of(cluster);
     }
 
     private static ClusterConfig changed(
@@ -55,7 +57,7 @@ class UnreachedClientTest {
 
     @Test
     void anEvictedClientSaysSoAndGoesOnWithANewSession() throws IOException {
-        LocalCluster cluster = started(Patience.limits().with(Limit.SESSIONS_PER_CLIENT, 1));
+        start(Patience.limits().with(Limit.SESSIONS_PER_CLIENT, 1));
         try (BftClient evicted = cluster.connect(0)) {
             evicted.invoke(Counter.add(1)).join();
             try (BftClient other = cluster.connect(0)) {
@@ -75,7 +77,7 @@ class UnreachedClientTest {
     @Test
     @DisplayName("N5 All connections of a client die without a word, and its next request gets its answer in time")
     void n5SilentConnectionsAreReplaced() throws IOException {
-        LocalCluster cluster = started(Patience.limits());
+        ClusterKeys keys = start(Patience.limits());
         List<SilentLink> links = new ArrayList<>();
         List<ReplicaInfo> replicas = new ArrayList<>();
         for (ReplicaInfo replica : cluster.config().replicas()) {
@@ -90,7 +92,7 @@ class UnreachedClientTest {
                 replicas,
                 cluster.config().clients(),
                 Patience.limits().with(Limit.CLIENT_TIMEOUT, 600_000).with(Limit.CLIENT_RETRY, 600_000));
-        try (BftClient client = BftClient.connect(patient, cluster.client(0))) {
+        try (BftClient client = BftClient.connect(patient, keys.client(0))) {
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
             links.forEach(SilentLink::cut);
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(2);
@@ -100,16 +102,19 @@ class UnreachedClientTest {
     @Test
     @DisplayName("N5 All connections die silently, also those between replicas, and the next request is answered")
     void n5SilentConnectionsBetweenReplicasAreReplacedToo() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 1, Patience.limits().with(Limit.CLIENT_TIMEOUT, 600_000));
+        cluster = TestCluster.of(Counter::new)
+                .limit(Limit.CLIENT_TIMEOUT, 600_000)
+                .manualStart()
+                .open();
+        ClusterKeys keys = ClusterKeys.of(cluster);
         ClusterConfig config = cluster.config();
         List<SilentLink> links = new ArrayList<>();
-        List<Replica> replicas = new ArrayList<>();
+
         // A replica dials only those with higher ids. These start first, and it knows them by their links.
         for (int id = 3; id >= 0; id--) {
-            Replica replica = cluster.builder(id).cluster(config).start();
-            open.add(replica);
-            replicas.add(replica);
-            SilentLink link = new SilentLink(cluster.port(id));
+            ClusterConfig known = config;
+            cluster.start(id, new Counter(), builder -> builder.cluster(known));
+            SilentLink link = new SilentLink(keys.port(id));
             open.add(link);
             links.add(link);
             List<ReplicaInfo> members = new ArrayList<>(config.replicas());
@@ -117,10 +122,10 @@ class UnreachedClientTest {
             members.set(id, new ReplicaInfo(real.id(), "127.0.0.1", link.port(), real.key()));
             config = changed(config, members, config.clients(), config.limits());
         }
-        try (BftClient client = BftClient.connect(config, cluster.client(0))) {
+        try (BftClient client = BftClient.connect(config, keys.client(0))) {
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
             eventually()
-                    .until(() -> replicas.stream()
+                    .until(() -> cluster.replicas().stream()
                             .map(Replica::status)
                             .allMatch(status ->
                                     status.connectedReplicas().size() == 3 && status.connectedClients() == 1));
@@ -133,8 +138,8 @@ class UnreachedClientTest {
     @Test
     @DisplayName("K2 A client whose key the replicas do not know is told so")
     void k2AClientWhoseKeyIsUnknownIsToldSo() throws Exception {
-        LocalCluster cluster = started(Patience.limits());
-        Identity added = LocalCluster.newIdentity();
+        start(Patience.limits());
+        Identity added = ClusterKeys.newIdentity();
         List<ClientInfo> clients = new ArrayList<>(cluster.config().clients());
         clients.add(new ClientInfo(new ClientId(1), publicKey(added)));
         assertRefused(
@@ -146,10 +151,10 @@ class UnreachedClientTest {
     @Test
     @DisplayName("K1 A client of another cluster is told so")
     void k1AClientOfAnotherClusterIsToldSo() throws Exception {
-        LocalCluster cluster = started(Patience.limits());
-        ClusterConfig other = cluster.withOtherClusterId().config();
+        ClusterKeys keys = start(Patience.limits());
+        ClusterConfig other = keys.withOtherClusterId().config();
         assertRefused(
-                changed(other, other.replicas(), other.clients(), impatient()), cluster.client(0), "another clusterId");
+                changed(other, other.replicas(), other.clients(), impatient()), keys.client(0), "another clusterId");
     }
 
     private static Limits impatient() {
@@ -176,19 +181,14 @@ class UnreachedClientTest {
      */
     @Test
     void aReplicaThatIsConfiguredByNameListensWhateverTheNameMeansAtHome() throws Exception {
-        LocalCluster cluster = LocalCluster.of(1, 1);
-        ReplicaInfo real = cluster.config().replicas().get(0);
+        cluster = TestCluster.of(Counter::new).replicas(1).manualStart().open();
+        ClusterConfig config = cluster.config();
+        ReplicaInfo real = config.replicas().get(0);
         ReplicaInfo named = new ReplicaInfo(new ReplicaId(0), "replica-0.invalid", real.port(), real.key());
-        Replica replica = Replica.builder()
-                .cluster(changed(
-                        cluster.config(),
-                        List.of(named),
-                        cluster.config().clients(),
-                        cluster.config().limits()))
-                .identity(cluster.replica(0))
-                .service(new Counter())
-                .start();
-        open.add(replica);
+        cluster.start(
+                0,
+                new Counter(),
+                builder -> builder.cluster(changed(config, List.of(named), config.clients(), config.limits())));
         try (BftClient client = cluster.connect(0)) {
             assertThat(Counter.sum(client.invoke(Counter.add(1)).join())).isEqualTo(1);
         }

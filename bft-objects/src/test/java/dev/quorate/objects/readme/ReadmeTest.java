@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.Counter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,13 @@ class ReadmeTest {
     @EnumSource
     void aReplicaAndAClientStartFromFiles(Protocol protocol, @TempDir Path dir) throws Exception {
         // One replica alone tolerates no fault, but it is a cluster.
-        LocalCluster.create(dir, protocol, 1, 1);
+        TestCluster.of(Counter::new)
+                .protocol(protocol)
+                .replicas(1)
+                .folder(dir)
+                .manualStart()
+                .open()
+                .close();
         try (Replica running = FromFiles.startReplica(dir, 0)) {
             assertThat(FromFiles.add(dir, 40)).isEqualTo(40);
             assertThat(FromFiles.add(dir, 2)).isEqualTo(42);

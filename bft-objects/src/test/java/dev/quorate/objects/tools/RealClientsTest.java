@@ -3,11 +3,7 @@ package dev.quorate.objects.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
-import dev.quorate.testing.LocalCluster;
-import java.nio.file.Path;
+import dev.quorate.junit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +11,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Threads that wait for each other through a replica, in real time. */
 class RealClientsTest {
@@ -29,12 +24,11 @@ class RealClientsTest {
     private long lastFencing;
 
     @Test
-    void oneAtATimeHoldsALock(@TempDir Path dir) throws Exception {
-        ClusterFolder folder = LocalCluster.create(dir, Protocol.PBFT, 1, 2);
+    void oneAtATimeHoldsALock() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-        try (Replica replica = folder.start(0, Toolbox.service());
-                BftClient even = folder.connect(0);
-                BftClient odd = folder.connect(1)) {
+        try (TestCluster cluster = TestCluster.of(Toolbox::service).replicas(1).open();
+                BftClient even = cluster.connect(0);
+                BftClient odd = cluster.connect(1)) {
             List<Future<?>> all = new ArrayList<>();
             for (int i = 0; i < THREADS; i++) {
                 Toolbox tools = Toolbox.of(i % 2 == 0 ? even : odd, "thread " + i);
@@ -51,7 +45,7 @@ class RealClientsTest {
                 each.get();
             }
             assertThat(turns).isEqualTo(THREADS * TURNS);
-            assertThat(replica.isRunning()).isTrue();
+            assertThat(cluster.replica(0).isRunning()).isTrue();
         } finally {
             threads.shutdownNow();
         }

@@ -6,18 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Operation;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.junit.Ports;
-import dev.quorate.testing.Patience;
-import java.nio.file.Path;
+import dev.quorate.junit.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The service on the map of docs/guides/embedding.md works. */
 class BankTest {
@@ -48,13 +42,12 @@ class BankTest {
     }
 
     @Test
-    void aReplicaKeepsTheBankAcrossARestartAndAnswersFastReads(@TempDir Path dir) throws Exception {
-        ClusterFolder.Choices choices =
-                ClusterFolder.Choices.of(Protocol.PBFT).withFastReads(true).withLimits(Patience.limits());
-        ClusterFolder folder = ClusterFolder.create(dir, choices, List.of(Ports.address()), 1);
-        for (String balance : List.of("50", "100")) {
-            try (Replica replica = folder.start(0, new Bank());
-                    BftClient client = folder.connect(replica.cluster(), 0)) {
+    void aReplicaKeepsTheBankAcrossARestartAndAnswersFastReads() {
+        try (TestCluster cluster =
+                TestCluster.of(Bank::new).replicas(1).fastReads(true).open()) {
+            for (String balance : List.of("50", "100")) {
+                cluster.restart(0);
+                BftClient client = cluster.client(0);
                 client.invoke("deposit alice 50".getBytes(UTF_8)).join();
                 assertThat(client.read("balance alice".getBytes(UTF_8)).join())
                         .asString(UTF_8)

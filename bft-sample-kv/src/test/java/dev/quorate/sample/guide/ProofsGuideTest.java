@@ -7,25 +7,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ProofQuery;
-import dev.quorate.core.Protocol;
 import dev.quorate.core.ProvenEntries;
-import dev.quorate.core.Replica;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.junit.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code of docs/guides/proofs.md. */
 class ProofsGuideTest {
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Registry::new).replicas(1).build();
+
     @TempDir
     private Path temp;
 
@@ -45,19 +46,17 @@ class ProofsGuideTest {
 
     @Test
     void aClientGetsAProofThatAnybodyCanCheck() throws Exception {
-        ClusterFolder folder = LocalCluster.create(temp.resolve("cluster"), Protocol.PBFT, 1, 2);
-        Path clusterFile = folder.configFile();
+        Path clusterFile = cluster.folder().configFile();
         Path file = temp.resolve("a.proof");
         Bytes key = Bytes.wrap("example.org".getBytes(UTF_8));
-        try (Replica replica = folder.start(0, new Registry());
-                BftClient client = folder.connect(0);
-                BftClient other = folder.connect(1)) {
+        try (BftClient client = cluster.connect(0);
+                BftClient other = cluster.connect(1)) {
             other.invoke(key.toArray()).get();
 
             StateProof proof = client.prove(ProofQuery.key(key)).get();
             Files.write(file, proof.encode().toArray());
 
-            assertThat(replica.status().stable().value()).isPositive();
+            assertThat(cluster.replica(0).status().stable().value()).isPositive();
             assertThatThrownBy(other.prove(ProofQuery.range(key, Optional.empty()))::get)
                     .hasMessageContaining("does not allow");
         }

@@ -6,28 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.testing.LocalCluster;
-import java.nio.file.Path;
+import dev.quorate.junit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The code of docs/guides/watching.md. */
 class WatchingGuideTest {
-    @TempDir
-    private Path temp;
 
     private static final class Registry extends MapService {
         @Override
@@ -43,12 +36,10 @@ class WatchingGuideTest {
     }
 
     @Test
-    @SuppressWarnings("try")
     void aClientIsToldOfNewNames() throws Exception {
-        ClusterFolder folder = LocalCluster.create(temp.resolve("cluster"), Protocol.PBFT, 1, 2);
-        try (Replica replica = folder.start(0, new Registry());
-                BftClient client = folder.connect(0);
-                BftClient other = folder.connect(1)) {
+        try (TestCluster cluster = TestCluster.of(Registry::new).replicas(1).open();
+                BftClient client = cluster.connect(0);
+                BftClient other = cluster.connect(1)) {
             KeyRange range = KeyRange.withPrefix(Bytes.wrap("org.".getBytes(UTF_8)));
             SequenceNumber position = client.watch(range).get().position();
 

@@ -164,13 +164,9 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
 
     // --- on event loops
 
-    private boolean refusesAll() {
-        return closed || channels.isIsolated();
-    }
-
     @Override
     public Optional<Receiver> opened(Connection connection) {
-        if (refusesAll()) {
+        if (closed || channels.isIsolated()) {
             return Optional.empty();
         }
         if (connection.peer() instanceof Peer.OfReplica replica) {
@@ -180,19 +176,20 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 return Optional.empty();
             }
             Receiver receiver = replicaConnected(replica.id(), connection);
-            if (refusesAll()) {
-                connection.close(); // Nothing else would close one added this late.
-            }
-            return Optional.of(receiver);
+            return unlessLate(connection, receiver);
         }
         ClientId client = ((Peer.OfClient) connection.peer()).id();
-        if (!files.exceed(2 * limits.spareFiles()) || !clients.add(client, connection)) {
-            return Optional.empty();
+        return files.exceed(2 * limits.spareFiles()) && clients.add(client, connection)
+                ? unlessLate(connection, receiver(connection, () -> {}, () -> clients.remove(client, connection)))
+                : Optional.empty();
+    }
+
+    /** Nothing else would close a connection that was added while all were being closed. */
+    private Optional<Receiver> unlessLate(Connection connection, Receiver receiver) {
+        if (channels.isIsolated()) {
+            connection.close(); // The epoch continues, so the receiver has to learn of it.
         }
-        if (refusesAll()) {
-            connection.close();
-        }
-        return Optional.of(receiver(connection, () -> {}, () -> clients.remove(client, connection)));
+        return closed ? Optional.empty() : Optional.of(receiver);
     }
 
     @Override

@@ -12,7 +12,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Test;
 class ChannelPartsTest {
     @Test
     void certificatesTellWhoseKeyTheyHoldAndNothingElse() throws Exception {
-        LocalCluster cluster = LocalCluster.of(4, 2);
+        ClusterKeys cluster = ClusterKeys.of(4, 2);
         Members everybody = Members.of(cluster.config());
         Members replicas = Members.replicasOf(cluster.config());
         var ofReplica =
                 KeyCertificate.of(cluster.replica(2), SignatureScheme.DEFAULT).certificate();
         var ofClient =
                 KeyCertificate.of(cluster.client(1), SignatureScheme.DEFAULT).certificate();
-        var ofNobody = KeyCertificate.of(LocalCluster.newIdentity(), SignatureScheme.DEFAULT)
+        var ofNobody = KeyCertificate.of(ClusterKeys.newIdentity(), SignatureScheme.DEFAULT)
                 .certificate();
         ofReplica.verify(ofReplica.getPublicKey());
         assertThat(everybody.owner(ofReplica)).contains(new Peer.OfReplica(new ReplicaId(2)));
@@ -50,17 +50,17 @@ class ChannelPartsTest {
         Identity tooShort = new Identity(new PrivateKey(SignatureScheme.DEFAULT, Bytes.wrap(new byte[7])));
         assertThatThrownBy(() -> KeyCertificate.of(tooShort, SignatureScheme.DEFAULT))
                 .isInstanceOf(ConfigException.class);
-        assertThatThrownBy(() -> KeyCertificate.of(LocalCluster.newIdentity(), "no such scheme"))
+        assertThatThrownBy(() -> KeyCertificate.of(ClusterKeys.newIdentity(), "no such scheme"))
                 .isInstanceOf(ConfigException.class);
     }
 
     @Test
     void helloSurvivesTheWire() throws IOException {
-        Hello hello = Hello.of(LocalCluster.of(4, 1).config(), 1234567890123L);
+        Hello hello = Hello.of(ClusterKeys.of(4, 1).config(), 1234567890123L);
         assertThat(Hello.decode(hello.encode())).contains(hello);
         assertThat(hello.encode().length()).isEqualTo(Hello.LENGTH);
         assertThat(hello.refusedBy(hello)).isEmpty();
-        Hello foreign = Hello.of(LocalCluster.of(4, 1).config(), 0);
+        Hello foreign = Hello.of(ClusterKeys.of(4, 1).config(), 0);
         assertThat(hello.refusedBy(foreign)).map(Refusal::reason).contains(RejectionReason.FOREIGN_CLUSTER);
         Hello newer = new Hello(Hello.VERSION + 1, hello.clusterId(), 0, Verdict.WELCOME);
         assertThat(newer.refusedBy(hello).orElseThrow().detail())
@@ -69,7 +69,7 @@ class ChannelPartsTest {
 
     @Test
     void anAnswerSaysWhyItRefuses() throws IOException {
-        Hello answer = Hello.of(LocalCluster.of(4, 1).config(), 0).refusing(RejectionReason.UNKNOWN_SENDER);
+        Hello answer = Hello.of(ClusterKeys.of(4, 1).config(), 0).refusing(RejectionReason.UNKNOWN_SENDER);
         assertThat(Hello.decode(answer.encode())).map(Hello::verdict).contains(Verdict.UNKNOWN_KEY);
         assertThat(Verdict.ofCode(65_535)).isEqualTo(Verdict.OTHER);
     }

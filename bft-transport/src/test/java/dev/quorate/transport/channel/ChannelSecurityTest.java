@@ -3,7 +3,7 @@ package dev.quorate.transport.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,7 +24,7 @@ class ChannelSecurityTest {
     private final KeyCertificate replicasKey;
 
     ChannelSecurityTest() throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1);
+        ClusterKeys cluster = ClusterKeys.of(4, 1);
         clientsKey = KeyCertificate.of(cluster.client(0), SignatureScheme.DEFAULT);
         replicasKey = KeyCertificate.of(cluster.replica(0), SignatureScheme.DEFAULT);
     }

@@ -10,7 +10,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.TestPeer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -39,7 +39,7 @@ class DialerTest {
         loops.shutdownGracefully().awaitUninterruptibly();
     }
 
-    private ChannelSetup setup(LocalCluster cluster) {
+    private ChannelSetup setup(ClusterKeys cluster) {
         Members members = Members.replicasOf(cluster.config());
         KeyCertificate key = KeyCertificate.of(cluster.client(0), SignatureScheme.DEFAULT);
         return new ChannelSetup(
@@ -60,7 +60,7 @@ class DialerTest {
      */
     @Test
     void everyAddressOfANameIsTriedAndItIsLookedUpAgain() throws IOException {
-        LocalCluster cluster = LocalCluster.of(1, 1);
+        ClusterKeys cluster = ClusterKeys.of(1, 1);
         InetAddress[] both = {InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress()};
         AtomicBoolean unknown = new AtomicBoolean(true);
         Resolver resolver = new Resolver(host -> {
@@ -91,7 +91,7 @@ class DialerTest {
     @ParameterizedTest(name = "client timeout {0} ms")
     @ValueSource(ints = {4_000, 5_000, 10_000, 600_000})
     void aClientGivesUpASilentConnectionBeforeItsRequest(int timeoutMillis) throws IOException {
-        ChannelSetup setup = setup(LocalCluster.of(1, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, timeoutMillis)));
+        ChannelSetup setup = setup(ClusterKeys.of(1, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, timeoutMillis)));
         Duration noticed = setup.idleTimeout().plus(setup.limits().keepAlive());
         assertThat(noticed.toMillis()).isBetween(3_000L, Math.min(6_000L, timeoutMillis * 3L / 4));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -23,7 +23,7 @@ class KeepAliveTest {
     @BeforeEach
     void connect() throws IOException {
         channel.freezeTime();
-        TransportLimits limits = TransportLimits.of(LocalCluster.of(1, 1).config());
+        TransportLimits limits = TransportLimits.of(ClusterKeys.of(1, 1).config());
         Connection connection = new Connection(
                 channel, new Peer.OfReplica(new ReplicaId(0)), 0, limits.replica(), new Traffic(), Room.BOUNDLESS);
         channel.pipeline()

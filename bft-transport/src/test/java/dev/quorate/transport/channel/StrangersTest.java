@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -30,7 +30,7 @@ class StrangersTest {
     /** Else a replica that dials another one at the end of an epoch waits until its handshake has taken too long. */
     @Test
     void theyLearnThatNobodyListensAnyMore() throws Exception {
-        LocalCluster cluster = LocalCluster.of(1, 1);
+        ClusterKeys cluster = ClusterKeys.of(1, 1);
         CountDownLatch accepted = new CountDownLatch(1);
         Listener listener =
                 new Listener(loops, setup(cluster, accepted), cluster.config().replica(new ReplicaId(0)));
@@ -43,7 +43,7 @@ class StrangersTest {
         }
     }
 
-    private ChannelSetup setup(LocalCluster cluster, CountDownLatch accepted) throws IOException {
+    private ChannelSetup setup(ClusterKeys cluster, CountDownLatch accepted) throws IOException {
         Members members = Members.of(cluster.config());
         KeyCertificate key = KeyCertificate.of(cluster.replica(0), SignatureScheme.DEFAULT);
         return new ChannelSetup(

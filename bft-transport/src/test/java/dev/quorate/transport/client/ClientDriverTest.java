@@ -17,7 +17,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.Signer;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.channel.Rejections;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -40,7 +40,7 @@ class ClientDriverTest {
     @Test
     void whoeverWaitsIsToldOfAnyFailure() throws IOException {
         EventLoop loop = loops.next();
-        ClientDriver driver = new ClientDriver(loop, unableToSign(LocalCluster.of(4, 1)), new Rejections("a test"));
+        ClientDriver driver = new ClientDriver(loop, unableToSign(ClusterKeys.of(4, 1)), new Rejections("a test"));
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         loop.execute(() -> driver.invoke(Bytes.EMPTY, result));
         assertFailed(result);
@@ -61,7 +61,7 @@ class ClientDriverTest {
                 .satisfies(e -> assertThat(((InvocationException) e).reason()).isEqualTo(Reason.CLOSED));
     }
 
-    private static ClientCore unableToSign(LocalCluster cluster) {
+    private static ClientCore unableToSign(ClusterKeys cluster) {
         ClusterConfig config = cluster.config();
         ClientId id = new ClientId(0);
         Sealer sealer = new Sealer(config.clusterId(), 0, id.value(), new Signer() {

@@ -25,7 +25,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.channel.Connection;
 import dev.quorate.transport.thread.TimerQueue;
 import dev.quorate.usig.UsigIdentity;
@@ -51,7 +51,7 @@ class EffectApplierTest {
 
     @BeforeEach
     void prepare() throws IOException {
-        LocalCluster cluster = LocalCluster.of(4, 1);
+        ClusterKeys cluster = ClusterKeys.of(4, 1);
         commit = cluster.replicaSealer(0).seal(new Commit(new ReplicaId(0), View.ZERO, ONE, Digest.sha256()));
         reply = cluster.replicaSealer(0)
                 .seal(new Reply(
@@ -73,7 +73,7 @@ class EffectApplierTest {
 
     @Test
     void theEndOfTheEpochIsToldToEverybody() throws IOException {
-        Verified<Handover> handover = LocalCluster.of(4, 1)
+        Verified<Handover> handover = ClusterKeys.of(4, 1)
                 .replicaSealer(0)
                 .seal(new Handover(new ReplicaId(0), StableCertificate.INITIAL, Bytes.EMPTY));
         Event.Recovered memory = new Event.Recovered(new TreeMap<>(), List.of(), false, true);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class FaultyPeersTest {
     private final ClusterConfig config;
 
     FaultyPeersTest() throws IOException {
-        config = LocalCluster.of(5, 1).config();
+        config = ClusterKeys.of(5, 1).config();
     }
 
     private void pass(long minutes) {

@@ -11,7 +11,7 @@ import dev.quorate.core.runtime.Membership;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.testing.LocalCluster;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.transport.channel.Rejections;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class NoticeLogTest {
     @Test
     void g2RepeatedDivergenceIsThrottledAndHidesNoOtherNotice() throws IOException {
         NoticeLog notices = new NoticeLog(
-                Membership.of(LocalCluster.of(4, 1).config(), new ReplicaId(0)),
+                Membership.of(ClusterKeys.of(4, 1).config(), new ReplicaId(0)),
                 new Rejections("replica 0"),
                 new FaultyPeers(() -> 0));
         Digest own = Digest.sha256(Bytes.fromHex("01"));

@@ -1,48 +1,31 @@
 package dev.quorate.sample.kv.cli;
 
-import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.ClusterFolder.Choices;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.testing.Patience;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The commands of a client, with four replicas in this process. Each test has keys of its own. */
 class ClusterTest {
-    private static final List<Replica> REPLICAS = new ArrayList<>();
+    @RegisterExtension
+    static final TestCluster CLUSTER = TestCluster.of(KeyValueStore::new)
+            .limits(Patience.limitsWithoutViewChanges())
+            .build();
+
     private static String folder;
 
     @BeforeAll
-    static void startReplicas(@TempDir Path path) throws Exception {
-        folder = path.toString();
-        Choices choices = Choices.of(Protocol.PBFT).withLimits(Patience.limitsWithoutViewChanges());
-        ClusterFolder cluster = ClusterFolder.create(path, choices, Ports.addresses(4), 4);
-        for (int id = 0; id < 4; id++) {
-            REPLICAS.add(cluster.start(id, new KeyValueStore()));
-        }
-        eventually()
-                .until(() -> REPLICAS.stream()
-                        .allMatch(
-                                replica -> replica.status().connectedReplicas().size() == 3));
-    }
-
-    @AfterAll
-    static void stopReplicas() {
-        REPLICAS.forEach(Replica::close);
+    static void findFolder() {
+        folder = CLUSTER.folder().path().toString();
     }
 
     @Test

@@ -3,20 +3,15 @@ package dev.quorate.sample.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ClusterFolder.Choices;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
-import dev.quorate.sample.kv.cli.shared.Connections;
-import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Patience;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,35 +36,26 @@ class FastGetTest {
 
     @Test
     void aGetSeesWhatHasCompleted() throws Exception {
-        KvFolder cluster = KvFolder.create(folder, Choices.of(Protocol.PBFT).withFastReads(true), Ports.next(4), 2);
-        ClusterConfig config = Connections.withTimeout(cluster.config(), Patience.LIMIT);
-        List<Replica> replicas = new ArrayList<>();
-        try {
-            for (int id = 0; id < 4; id++) {
-                replicas.add(Replica.builder()
-                        .cluster(cluster.config())
-                        .identity(cluster.replicaIdentity(cluster.config(), id))
-                        .service(new KeyValueStore())
-                        .start());
-            }
-            try (KvClient writer = KvClient.connect(config, cluster.clientIdentity(config, 0));
-                    KvClient reader = KvClient.connect(config, cluster.clientIdentity(config, 1))) {
-                Bytes key = text("key");
-                for (int i = 0; i < 50; i++) {
-                    // Values come back, and keys go and come.
-                    Bytes value = text("value " + i % 2);
-                    KvClient.await(writer.put(key, value), Patience.LIMIT);
-                    assertThat(KvClient.await(reader.get(key), Patience.LIMIT)).contains(value);
-                    if (i % 5 == 0) {
-                        KvClient.await(writer.delete(key), Patience.LIMIT);
-                        assertThat(KvClient.await(reader.get(key), Patience.LIMIT))
-                                .isEqualTo(Optional.empty());
-                    }
+        try (TestCluster cluster =
+                        TestCluster.of(KeyValueStore::new).fastReads(true).open();
+                KvClient writer = connect(cluster, 0);
+                KvClient reader = connect(cluster, 1)) {
+            Bytes key = text("key");
+            for (int i = 0; i < 50; i++) {
+                // Values come back, and keys go and come.
+                Bytes value = text("value " + i % 2);
+                KvClient.await(writer.put(key, value), Patience.LIMIT);
+                assertThat(KvClient.await(reader.get(key), Patience.LIMIT)).contains(value);
+                if (i % 5 == 0) {
+                    KvClient.await(writer.delete(key), Patience.LIMIT);
+                    assertThat(KvClient.await(reader.get(key), Patience.LIMIT)).isEqualTo(Optional.empty());
                 }
             }
-        } finally {
-            replicas.forEach(Replica::close);
         }
+    }
+
+    private static KvClient connect(TestCluster cluster, int id) throws IOException {
+        return KvClient.connect(cluster.config(), ClusterKeys.of(cluster).client(id));
     }
 
     private static Bytes text(String text) {

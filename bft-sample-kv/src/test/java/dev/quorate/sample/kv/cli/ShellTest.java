@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.sample.kv.KeyValueStore;
@@ -20,34 +18,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.ExternalTerminal;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import picocli.CommandLine;
 
 /** {@code kv shell}, on a cluster of one replica. */
 class ShellTest {
-    @TempDir
-    private Path folder;
+    @RegisterExtension
+    final TestCluster cluster =
+            TestCluster.of(KeyValueStore::new).replicas(1).clients(2).build();
 
+    private Path folder;
     private ClusterConfig config;
-    private Replica replica;
 
     @BeforeEach
-    void startReplica() throws Exception {
-        KvFolder cluster = KvFolder.create(folder, Protocol.PBFT, Ports.next(1), 2);
+    void findFolder() {
+        folder = cluster.folder().path();
         config = cluster.config();
-        replica = Replica.builder()
-                .cluster(config)
-                .identity(cluster.replicaIdentity(config, 0))
-                .service(new KeyValueStore())
-                .start();
-    }
-
-    @AfterEach
-    void stopReplica() {
-        replica.close();
     }
 
     @Test

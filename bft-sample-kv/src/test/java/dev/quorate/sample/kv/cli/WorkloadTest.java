@@ -3,24 +3,17 @@ package dev.quorate.sample.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Operation;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvResult.Done;
 import dev.quorate.sample.kv.OperationFormat;
 import dev.quorate.sample.kv.ResultFormat;
-import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv workload} with a store that is wrong; {@link ClusterTest} runs it with one that is right. */
 class WorkloadTest {
@@ -46,30 +39,17 @@ class WorkloadTest {
         }
     }
 
-    @TempDir
-    private Path folder;
-
     @Test
     void aStoreThatForgetsIsFoundOut() throws Exception {
-        KvFolder cluster = KvFolder.create(folder, Protocol.PBFT, Ports.next(4), 2);
-        List<Replica> replicas = new ArrayList<>();
-        try {
-            for (int id = 0; id < 4; id++) {
-                replicas.add(Replica.builder()
-                        .cluster(cluster.config())
-                        .identity(cluster.replicaIdentity(cluster.config(), id))
-                        .service(new ForgetfulStore())
-                        .start());
-            }
-            Cli.Ended ended = Cli.run("workload", folder.toString(), "--clients", "2", "--seconds", "60");
+        try (TestCluster cluster = TestCluster.of(ForgetfulStore::new).open()) {
+            Cli.Ended ended =
+                    Cli.run("workload", cluster.folder().path().toString(), "--clients", "2", "--seconds", "60");
             assertThat(ended.exitCode()).as(ended.err()).isEqualTo(1);
             assertThat(ended.err()).contains("kv: not linearizable, after ");
             assertThat(ended.out()).startsWith("No order of these operations explains their results.");
             assertThat(ended.out().lines().skip(1))
                     .hasSizeGreaterThan(1)
                     .allMatch(line -> line.matches(" *[0-9.]+ ms to .* client [01]  (put|get|cas|delete).*: .+"));
-        } finally {
-            replicas.forEach(Replica::close);
         }
     }
 }

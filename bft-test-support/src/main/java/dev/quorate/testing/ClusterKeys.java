@@ -9,7 +9,6 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
@@ -18,16 +17,19 @@ import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.usig.Usig;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The configuration of a cluster on this machine's loopback address, with all of its keys. */
-public final class LocalCluster {
+/**
+ * A cluster's configuration with all of its keys, for tests that forge messages or play a member. It starts no replica:
+ * {@link TestCluster} does.
+ */
+public final class ClusterKeys {
     private static final SignatureScheme SCHEME = SignatureScheme.named(SignatureScheme.DEFAULT);
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -35,27 +37,18 @@ public final class LocalCluster {
     private final List<Identity> replicas;
     private final List<Identity> clients;
 
-    private LocalCluster(ClusterConfig config, List<Identity> replicas, List<Identity> clients) {
+    private ClusterKeys(ClusterConfig config, List<Identity> replicas, List<Identity> clients) {
         this.config = config;
         this.replicas = replicas;
         this.clients = clients;
     }
 
-    public static LocalCluster of(int replicas, int clients) throws IOException {
+    public static ClusterKeys of(int replicas, int clients) {
         return of(replicas, clients, Patience.limits());
     }
 
-    /** A new cluster with ports that are free now. */
-    public static LocalCluster of(int replicas, int clients, Limits limits) throws IOException {
-        return of(replicas, clients, limits, false);
-    }
-
-    /** A new cluster with fast reads. */
-    public static LocalCluster withFastReads(int replicas, int clients) throws IOException {
-        return of(replicas, clients, Patience.limits(), true);
-    }
-
-    private static LocalCluster of(int replicas, int clients, Limits limits, boolean fastReads) throws IOException {
+    /** A new PBFT cluster that exists only in memory, with ports that are free now. */
+    public static ClusterKeys of(int replicas, int clients, Limits limits) {
         List<Identity> replicaKeys = newIdentities(replicas);
         List<Identity> clientKeys = newIdentities(clients);
         List<ReplicaInfo> replicaInfos = new ArrayList<>();
@@ -73,20 +66,14 @@ public final class LocalCluster {
                 SignatureScheme.DEFAULT,
                 replicaInfos,
                 clientInfos,
-                limits,
-                fastReads);
-        return new LocalCluster(config, replicaKeys, clientKeys);
+                limits);
+        return new ClusterKeys(config, replicaKeys, clientKeys);
     }
 
-    /** Creates the folder of a new cluster, whose clients are patient. */
-    public static ClusterFolder create(Path path, Protocol protocol, int replicas, int clients) throws IOException {
-        ClusterFolder.Choices choices = ClusterFolder.Choices.of(protocol).withLimits(Patience.limits());
-        return ClusterFolder.create(path, choices, Ports.addresses(replicas), clients);
-    }
-
-    /** The cluster that was made in a folder. */
-    public static LocalCluster in(ClusterFolder folder) throws IOException {
-        ClusterConfig config = folder.config();
+    /** The keys that a cluster has now. */
+    public static ClusterKeys of(TestCluster cluster) throws IOException {
+        ClusterFolder folder = cluster.folder();
+        ClusterConfig config = cluster.config();
         List<Identity> replicas = new ArrayList<>();
         for (int id = 0; id < config.n(); id++) {
             replicas.add(folder.replicaIdentity(config, id));
@@ -95,11 +82,11 @@ public final class LocalCluster {
         for (int id = 0; id < config.clients().size(); id++) {
             clients.add(folder.clientIdentity(config, id));
         }
-        return new LocalCluster(config, replicas, clients);
+        return new ClusterKeys(config, replicas, clients);
     }
 
     /** The same members and keys under another cluster id. */
-    public LocalCluster withOtherClusterId() {
+    public ClusterKeys withOtherClusterId() {
         ClusterConfig other = new ClusterConfig(
                 ClusterConfig.newClusterId(RANDOM),
                 config.protocol(),
@@ -107,7 +94,7 @@ public final class LocalCluster {
                 config.replicas(),
                 config.clients(),
                 config.limits());
-        return new LocalCluster(other, replicas, clients);
+        return new ClusterKeys(other, replicas, clients);
     }
 
     public static Identity newIdentity() {
@@ -150,15 +137,7 @@ public final class LocalCluster {
         return config.replicas().get(replica).port();
     }
 
-    public Replica start(int id) throws IOException {
-        return builder(id).start();
-    }
-
-    /** A replica that counts, to be told more before it starts. */
-    public Replica.Builder builder(int id) {
-        return Replica.builder().cluster(config).identity(replica(id)).service(new Counter());
-    }
-
+    /** A client for replicas that the test plays. The caller closes it. */
     public BftClient connect(int client) {
         return BftClient.connect(config, client(client));
     }
