@@ -1,16 +1,15 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.SnapshotReader;
-import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateView;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.UnfitException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -23,19 +22,22 @@ final class HostedObject {
     private final StateFields fields;
     private final StoredFields stored;
     private final Tables tables;
-    private Object object;
+    private PlainState state;
 
-    /** @param objects makes one in its initial state */
+    /** @param objects makes a new one in its initial state */
     HostedObject(Class<?> type, Supplier<?> objects, Tables tables) {
         this.tables = tables;
         this.type = type;
         this.objects = objects;
         this.signatures = Signature.of(type);
         signatures.forEach(signature -> Access.open(signature.method()));
-        this.object = create();
-        this.fields = new StateFields(object);
+        signatures.forEach(signature -> Messages.requireStackTraces(signature.method()));
+        Object other = create();
+        Object object = create();
+        this.fields = new StateFields(object, other, signatures.stream().anyMatch(Signature::isReadOnly));
         this.stored = new StoredFields(name(), object.getClass(), tables);
         stored.bind(object);
+        this.state = fields.initial(object);
     }
 
     private Object create() {
@@ -75,28 +77,64 @@ final class HostedObject {
      * @param checksReads whether to look if a {@link ReadOnly} method changes the state, which takes its time
      */
     byte[] call(Call call, boolean checksReads) throws Exception {
-        if (!checksReads || !call.signature().isReadOnly()) {
-            return call(call);
+        if (!call.signature().isReadOnly()) {
+            return change(call);
+        } else if (!checksReads) {
+            return invoke(call);
         }
-        byte[] before = state();
-        byte[] result = call(call);
-        if (!Arrays.equals(before, state())) {
-            throw new AssertionError(call.signature() + " is @ReadOnly, and changes the state of the object");
-        }
-        return result;
-    }
-
-    private byte[] state() throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        write(new SnapshotWriter(bytes));
-        return bytes.toByteArray();
-    }
-
-    private byte[] call(Call call) throws Exception {
+        SortedMap<String, Bytes> before = state.presentBytes();
         try {
-            byte[] reply = call.returned(result(call.signature().method().invoke(object, call.arguments())));
+            return invoke(call);
+        } finally {
+            if (!state.isUnchanged()) {
+                RestoredTwin.firstDifference(before, state.presentBytes()).ifPresent(field -> {
+                    throw new AssertionError(
+                            call.signature() + " is @ReadOnly, and changes the state of the object: " + field);
+                });
+            }
+        }
+    }
+
+    /** Keeps the rule of {@link PlainState}. An exception also rolls back the map's transaction. */
+    private byte[] change(Call call) throws Exception {
+        byte[] reply;
+        boolean isReplaced;
+        try {
+            reply = invoke(call);
             tables.flush();
-            return reply;
+            isReplaced = state.settle();
+        } catch (Exception | Error e) {
+            // A cache may hold what the call wrote to a stored collection, even if no plain field has changed.
+            if (fields.hasCaches() || !state.isUnchanged()) {
+                renew();
+            }
+            throw e;
+        }
+        if (isReplaced && fields.mayCacheElements()) {
+            renew(); // Otherwise a cache would go on using elements that are no longer in the state.
+        }
+        return reply;
+    }
+
+    /** Goes on with a new object in the last good state. */
+    private void renew() {
+        try {
+            state = state.moveTo(bound());
+        } catch (RuntimeException e) {
+            // An exception would become a result, and the replica would go on with a damaged object.
+            throw new AssertionError("could not make a new " + name() + " for a rollback: see the cause", e);
+        }
+    }
+
+    private Object bound() {
+        Object object = create();
+        stored.bind(object);
+        return object;
+    }
+
+    private byte[] invoke(Call call) throws Exception {
+        try {
+            return call.returned(result(call.signature().method().invoke(state.object(), call.arguments())));
         } catch (InvocationTargetException e) {
             throw thrown(call, e.getCause());
         }
@@ -125,24 +163,21 @@ final class HostedObject {
     }
 
     /** The plain fields as they are now, to be written on another thread. */
-    StateView freeze() throws IOException {
-        byte[] state = state();
-        return out -> out.write(state);
+    StateView freeze() {
+        return state.freeze();
     }
 
-    private void write(SnapshotWriter out) throws IOException {
-        fields.write(object, out);
+    /** See {@link PlainState#presentBytes}. */
+    SortedMap<String, Bytes> presentBytes() throws IOException {
+        return state.presentBytes();
     }
 
     void read(SnapshotReader in) throws IOException {
-        Object restored = create();
-        fields.read(restored, in);
-        stored.bind(restored);
-        object = restored;
+        state = fields.read(bound(), in);
     }
 
     @Override
     public String toString() {
-        return object.toString();
+        return state.object().toString();
     }
 }

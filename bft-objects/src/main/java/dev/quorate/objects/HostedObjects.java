@@ -210,6 +210,24 @@ final class HostedObjects {
         isSimulated = true;
     }
 
+    /** The bytes of what each plain field holds now. */
+    SortedMap<String, Bytes> presentBytes() throws IOException {
+        SortedMap<String, Bytes> all = new TreeMap<>();
+        for (HostedObject object : objects.values()) {
+            object.presentBytes().forEach((field, bytes) -> all.put(field + " of " + object.name(), bytes));
+        }
+        return all;
+    }
+
+    /** The stored collection to which a key of the map belongs; empty for the library's own entries. */
+    Optional<String> collectionOf(Bytes key) {
+        try {
+            return Optional.of(tables.holding(key, Optional.of(key)).toString());
+        } catch (OperationRefusedException e) {
+            return Optional.empty();
+        }
+    }
+
     /** A call of any method, as a client of a simulation makes it. */
     byte[] sample(RandomGenerator random) {
         List<Signature> all = objects.values().stream()

@@ -52,6 +52,8 @@ import java.util.function.Supplier;
  */
 public sealed class ObjectService extends MapService permits PredictingObjects {
     private final HostedObjects objects;
+    /** Null outside of simulations. */
+    private RestoredTwin twin;
 
     ObjectService(HostedObjects objects) {
         this.objects = objects;
@@ -61,7 +63,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * Replicates an object that needs nothing but its state.
      *
      * @param type the interface that clients call
-     * @param object makes one in its initial state: once now, and again for each state that is restored
+     * @param object makes a new one in its initial state: now, for each state that is restored, and to roll back a call
      * @throws UnfitException if it cannot be replicated; the message names each offending method and field
      */
     public static <T> ObjectService of(Class<T> type, Supplier<? extends T> object) {
@@ -138,6 +140,10 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     public final byte[] execute(Operation operation) throws Exception {
+        return twin == null ? transact(operation) : twin.execute(operation);
+    }
+
+    final byte[] transact(Operation operation) throws Exception {
         try {
             return super.execute(operation);
         } catch (HostedObject.Declared e) {
@@ -179,6 +185,12 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     @Override
     protected final boolean isMapInUse() {
         return objects.isMapInUse();
+    }
+
+    /** From now on this service checks what a simulation has to find. */
+    final void simulate(RestoredTwin restored) {
+        objects.simulate();
+        twin = restored;
     }
 
     final HostedObjects objects() {

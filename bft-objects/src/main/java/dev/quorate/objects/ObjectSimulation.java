@@ -5,6 +5,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.HostileRandom;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.check.ServiceWords;
@@ -27,11 +28,16 @@ import java.util.random.RandomGenerator;
  * }
  * }</pre>
  *
- * <p>Clients call all methods, with arguments drawn from a few values. The simulation fails if replicas come to
- * different states or results, if a client's result differs from the unreplicated object's, or if a {@link ReadOnly}
- * method changes anything.
+ * <p>Clients call all methods. Most arguments are drawn from a few values. The others are hostile: nulls, extreme numbers and times, NaN,
+ * empty and long texts, and duplicates. So a method must limit a number before it loops or allocates that often.
+ *
+ * <p>The simulation fails if replicas come to different states or results, if a client's result differs from the unreplicated object's,
+ * if a {@link ReadOnly} method changes anything, or if a call ends differently in an object that was just restored.
  */
 public final class ObjectSimulation {
+    /** One in so many calls may have hostile arguments. */
+    private static final int HOSTILE_RARITY = 3;
+
     private ObjectSimulation() {}
 
     /** Simulates an object that needs nothing but its state. */
@@ -54,8 +60,19 @@ public final class ObjectSimulation {
      * @param services makes a new one each time, as {@link ObjectService} does
      */
     public static Simulation of(Supplier<? extends ReplicatedService> services) {
-        HostedObjects objects = objectsOf(services.get());
-        return of(services, objects, random -> Bytes.wrap(objects.sample(new Random(random.nextLong()))));
+        HostedObjects objects = objectService(services.get()).objects();
+        return of(services, objects, random -> Bytes.wrap(sample(objects, new Random(random.nextLong()))));
+    }
+
+    private static byte[] sample(HostedObjects objects, Random random) {
+        if (random.nextInt(HOSTILE_RARITY) == 0) {
+            try {
+                return objects.sample(new HostileRandom(random.nextLong()));
+            } catch (RuntimeException e) {
+                // No client could send it, as when a record's accessor fails on a null.
+            }
+        }
+        return objects.sample(random);
     }
 
     /**
@@ -72,7 +89,7 @@ public final class ObjectSimulation {
             Class<T> type,
             Supplier<? extends ReplicatedService> services,
             BiConsumer<? super T, ? super RandomGenerator> call) {
-        return of(services, objectsOf(services.get()), random -> {
+        return of(services, objectService(services.get()).objects(), random -> {
             Note note = new Note();
             try {
                 call.accept(ObjectClient.of(type, note), new Random(random.nextLong()));
@@ -86,8 +103,14 @@ public final class ObjectSimulation {
     private static Simulation of(
             Supplier<? extends ReplicatedService> services, HostedObjects objects, OperationGenerator operations) {
         Supplier<ReplicatedService> simulated = () -> {
-            ReplicatedService service = services.get();
-            objectsOf(service).simulate();
+            ObjectService service = objectService(services.get());
+            // A replica attaches its store. Comparing once is enough: in the unreplicated service that repeats all
+            // calls.
+            Object ownStore = service.serviceMap().store();
+            service.simulate(new RestoredTwin(
+                    service,
+                    () -> objectService(services.get()),
+                    () -> ownStore.equals(service.serviceMap().store())));
             return service;
         };
         return Simulation.of(simulated, operations)
@@ -97,9 +120,9 @@ public final class ObjectSimulation {
                 .describedBy(new Calls(objects));
     }
 
-    private static HostedObjects objectsOf(ReplicatedService service) {
+    private static ObjectService objectService(ReplicatedService service) {
         if (service instanceof ObjectService objects) {
-            return objects.objects();
+            return objects;
         }
         throw new IllegalArgumentException("this simulates what ObjectService makes; Simulation takes other services");
     }

@@ -11,7 +11,6 @@ import dev.quorate.objects.codec.Decoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -24,7 +23,7 @@ import java.util.zip.CRC32;
  *
  * <p>A run is its length in bytes and its elements. One without elements ends them.
  */
-final class Runs<E> {
+final class Runs {
     /** The length of a run, on average. */
     private static final int USUAL_BYTES = 48 << 10;
     /** A run that would grow beyond it ends, whatever it ends with. */
@@ -32,21 +31,17 @@ final class Runs<E> {
     /** A shorter one is not worth a part of its own. */
     private static final int MIN_PART_BYTES = 4 << 10;
 
-    private final Codec<E> codec;
     /** The parts of the last snapshot, by their content. Looked up only. */
     private Map<Bytes, SnapshotPart> parts = Map.of();
 
-    Runs(Codec<E> codec) {
-        this.codec = codec;
-    }
-
-    void write(Collection<E> elements, SnapshotWriter out) throws IOException {
+    /** On any thread. */
+    synchronized void write(Contents contents, SnapshotWriter out) throws IOException {
         Map<Bytes, SnapshotPart> written = new HashMap<>();
         Run run = new Run();
         CodedOutputStream coded = CodedOutputStream.newInstance(run);
-        for (E element : elements) {
+        for (int i = 0; i < contents.size(); i++) {
             int start = run.size();
-            codec.write(element, coded);
+            contents.write(i, coded);
             coded.flush();
             if (run.endsWith(start)) {
                 write(run, written, out);
@@ -69,10 +64,6 @@ final class Runs<E> {
         SnapshotPart part = before == null ? SnapshotPart.of(bytes) : before;
         written.put(before == null ? bytes : part.pieces().get(0), part);
         out.writePart(part);
-    }
-
-    Codec<E> codec() {
-        return codec;
     }
 
     static <E> void read(SnapshotReader in, Decoder<E> decoder, Consumer<E> elements) throws IOException {

@@ -1,34 +1,83 @@
 package dev.quorate.objects;
 
-import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
-import dev.quorate.objects.codec.Codec;
-import dev.quorate.objects.codec.Container;
-import dev.quorate.objects.codec.Decoder;
-import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.MutableParts.TreeShape;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Shape;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.List;
 
-/** A field that is part of an object's state. */
-interface StateField {
+/** A plain field that is part of an object's state. Its elements are those of a collection, the entries of a map, or its one value. */
+sealed interface StateField permits ValueField, ContainerField {
+    /**
+     * What the field of one object held when the last call had succeeded.
+     *
+     * @param shape null unless it is a tree with a custom order
+     * @param incomparable the keys that cannot be compared. No call adds any, but a stored state may have some
+     * @param isReplaced whether copies took the place of elements when this was made
+     */
+    record Saved(Contents contents, TreeShape shape, List<Object> incomparable, boolean isReplaced) {
+        Saved(Contents contents) {
+            this(contents, null, List.of(), false);
+        }
+    }
+
+    /** Reads the elements that were written. */
+    interface Reader {
+        List<Object> read(SnapshotReader in) throws IOException;
+    }
+
+    Field field();
+
     /** Names it in snapshots. */
-    String name();
+    default String name() {
+        return Names.of(field());
+    }
+
+    /** Names it in messages. */
+    default String label() {
+        return field().getDeclaringClass().getSimpleName() + "." + field().getName();
+    }
 
     /** The type of what it holds, in words. */
     String shape();
 
-    void write(Object object, SnapshotWriter out) throws IOException;
-
     /** The type with the constants of its enums, for descriptions. */
     Shape fullShape();
 
-    /** Gives the field of an object what was written. */
-    interface Reader {
-        void read(Object object, SnapshotReader in) throws IOException;
+    /** Contents of its type, without elements. */
+    Contents none();
+
+    /** A view of what it holds now. */
+    Collection<?> elements(Object object);
+
+    /** Makes it hold these elements. */
+    void fill(Object object, List<Object> elements);
+
+    /** Whether {@link #fill} may run a comparator or a subclass, which may read the other fields. */
+    default boolean isFilledLast(Object object) {
+        return false;
     }
+
+    /** Begins to track a field that was just filled with these contents. */
+    default Saved track(Object object, Contents contents) {
+        return new Saved(contents);
+    }
+
+    /** Sorts it again if this version orders the stored keys in another way. */
+    default void sort(Object object) {}
+
+    /**
+     * Makes the field hold what a restore would give. Throws an {@code UnfitException} if that is impossible, and may leave the field
+     * in any state then.
+     */
+    Saved settle(Object object, Saved before);
+
+    /** On any thread. */
+    void write(Contents contents, SnapshotWriter out) throws IOException;
 
     /** Reads what a version with this shape wrote. Throws an {@code UnfitException} if this version cannot. */
     Reader reader(Shape written);
@@ -39,77 +88,6 @@ interface StateField {
             return field.get(object);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(field + " was opened", e);
-        }
-    }
-
-    /** A field that gets another value when it changes. */
-    record OfValue(Field field, Codec<Object> codec) implements StateField {
-        @Override
-        public String name() {
-            return Names.of(field);
-        }
-
-        @Override
-        public String shape() {
-            return codec.shape();
-        }
-
-        @Override
-        public void write(Object object, SnapshotWriter out) throws IOException {
-            out.writeByteArray(codec.encode(get(field, object)));
-        }
-
-        @Override
-        public Shape fullShape() {
-            return Shape.of(codec);
-        }
-
-        @Override
-        public Reader reader(Shape written) {
-            Decoder<Object> decoder = Evolution.STRICT.decoder(written, codec);
-            return (object, in) -> read(object, decoder, in);
-        }
-
-        private void read(Object object, Decoder<Object> decoder, SnapshotReader in) throws IOException {
-            Codec.Source source = new Codec.Source(CodedInputStream.newInstance(in.readByteArray()), false);
-            try {
-                field.set(object, decoder.read(source));
-            } catch (IllegalAccessException e) {
-                throw new IllegalStateException(field + " was opened", e);
-            }
-        }
-    }
-
-    /** A collection or a map that always stays the same one: it is filled again, and keeps its comparator. */
-    record OfContainer<C, E>(Field field, String shape, Container<C, E> container, Runs<E> runs) implements StateField {
-        @Override
-        public String name() {
-            return Names.of(field);
-        }
-
-        @Override
-        public void write(Object object, SnapshotWriter out) throws IOException {
-            runs.write(container.elements(of(object)), out);
-        }
-
-        @Override
-        public Shape fullShape() {
-            return Shape.ofContainer(field.getType().getSimpleName(), runs.codec());
-        }
-
-        @Override
-        public Reader reader(Shape written) {
-            Decoder<E> elements = Evolution.STRICT.elements(written, runs.codec());
-            return (object, in) -> {
-                C filled = of(object);
-                container.clear(filled);
-                Runs.read(in, elements, element -> container.add(filled, element));
-            };
-        }
-
-        @SuppressWarnings("unchecked") // It was made for the type of the field.
-        private C of(Object object) {
-            return (C) get(field, object);
         }
     }
 }

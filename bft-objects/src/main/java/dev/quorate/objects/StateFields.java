@@ -1,12 +1,9 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.SnapshotReader;
-import dev.quorate.core.SnapshotWriter;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
-import dev.quorate.objects.codec.Container;
-import dev.quorate.objects.codec.Container.Order;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
@@ -15,6 +12,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,19 +27,26 @@ final class StateFields {
     private final Class<?> owner;
     private final SortedMap<String, StateField> fields = new TreeMap<>();
 
+    /** Whether there are transient fields. */
+    private boolean hasCaches;
+    /** Whether one of them may refer to a mutable element of the state. */
+    private boolean mayCacheElements;
+
     /**
      * Finds them.
      *
      * @param example an object in its initial state
+     * @param other another one from the same supplier
+     * @param hasReads whether the object has {@link ReadOnly} methods
      * @throws UnfitException if there is one that cannot be part of a replicated state; names all of them
      */
-    StateFields(Object example) {
+    StateFields(Object example, Object other, boolean hasReads) {
         this.owner = example.getClass();
         List<String> mistakes = new ArrayList<>();
         for (Class<?> type = example.getClass(); type != Object.class; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 try {
-                    stateField(field, example).ifPresent(this::add);
+                    stateField(field, example, hasReads).ifPresent(each -> add(each, example, other));
                 } catch (UnfitException e) {
                     mistakes.add(type.getSimpleName() + "." + field.getName() + ": " + e.getMessage());
                 }
@@ -52,13 +57,36 @@ final class StateFields {
         }
     }
 
-    private void add(StateField field) {
+    private void add(StateField field, Object example, Object other) {
+        if (example == other) {
+            throw new UnfitException(
+                    "the supplier returns the same object each time, but a restore and a rollback need a new one:"
+                            + " pass " + owner.getSimpleName() + "::new, or a lambda that calls the constructor");
+        } else if (field instanceof ContainerField) {
+            requireOwn(field.field(), example, other);
+        }
         if (fields.putIfAbsent(field.name(), field) != null) {
             throw new UnfitException("another field is known as " + field.name() + ": rename one");
         }
     }
 
-    private static Optional<StateField> stateField(Field field, Object example) {
+    private void requireOwn(Field field, Object example, Object other) {
+        Object container = StateField.get(field, example);
+        if (container == Collections.emptyList()) {
+            return; // It is shared, but never changes.
+        } else if (owner.isInstance(other) && container == StateField.get(field, other)) {
+            throw new UnfitException(
+                    "all objects share its collection: create the collection where the field is declared");
+        }
+        for (StateField each : fields.values()) {
+            if (container == StateField.get(each.field(), example)) {
+                throw new UnfitException(
+                        "it holds the same collection as " + each.label() + ": make one of them transient");
+            }
+        }
+    }
+
+    private Optional<StateField> stateField(Field field, Object example, boolean hasReads) {
         int modifiers = field.getModifiers();
         if (Modifier.isStatic(modifiers)) {
             if (Modifier.isFinal(modifiers) || field.isSynthetic()) {
@@ -66,24 +94,26 @@ final class StateFields {
             }
             throw new UnfitException(
                     "static, so it is shared by all objects and in no snapshot: make it final, or not static");
-        } else if (Modifier.isTransient(modifiers) || field.getType() == Agreed.class || StoredFields.isStored(field)) {
+        } else if (field.getType() == Agreed.class || StoredFields.isStored(field)) {
+            return Optional.empty();
+        } else if (Modifier.isTransient(modifiers)) {
+            hasCaches = true;
+            mayCacheElements |= !holdsConstant(field);
             return Optional.empty();
         } else if (field.isSynthetic()) {
             throw new UnfitException("its class captures its enclosing scope: make it a static or top-level class");
         }
         Access.open(field);
         boolean isFinal = Modifier.isFinal(modifiers);
-        boolean isContainer =
-                Collection.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType());
-        if (isContainer) {
+        if (isContainer(field)) {
             if (!isFinal) {
                 throw new UnfitException("make it final: a restored object fills the existing collection");
             }
-            return container(field, StateField.get(field, example));
+            return container(field, StateField.get(field, example), hasReads);
         }
         Codec<Object> codec = codec(field);
         if (!isFinal) {
-            return Optional.of(new StateField.OfValue(field, codec));
+            return Optional.of(new ValueField(field, codec));
         } else if (codec.isConstant()) {
             return Optional.empty();
         }
@@ -98,65 +128,69 @@ final class StateFields {
         }
     }
 
-    private static Optional<StateField> container(Field field, Object value) {
+    private static boolean isContainer(Field field) {
+        return Collection.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType());
+    }
+
+    private static boolean holdsConstant(Field field) {
+        try {
+            return Codecs.of(field.getGenericType()).isConstant();
+        } catch (UnfitException e) {
+            return false;
+        }
+    }
+
+    private static Optional<StateField> container(Field field, Object value, boolean hasReads) {
         if (value == null) {
             throw new UnfitException("null: create the collection where the field is declared");
-        } else if (Order.of(value) == Order.NONE) {
-            throw new UnfitException("a " + value.getClass().getSimpleName()
-                    + ", whose order may differ from machine to machine: use one with Tree or Linked in its name");
         }
+        ContainerClasses.requireOrder(value);
         Codec<Object> elements = Codecs.ofElements(field);
-        if (isFixed(value) && elements.isConstant()) {
+        if (ContainerClasses.isUnmodifiable(value) && elements.isConstant()) {
             return Optional.empty();
         }
-        String shape = field.getType().getSimpleName() + "<" + elements.shape() + ">";
-        return Optional.of(
-                value instanceof Map
-                        ? filled(field, shape, new Container.OfMap<>(), elements)
-                        : filled(field, shape, new Container.OfCollection<>(), elements));
+        ContainerClasses.requireRestorable(value, hasReads);
+        return Optional.of(new ContainerField(field, elements, value instanceof Map));
     }
 
-    /** Whether it is one like {@code List.of()}, to which nothing can be added. */
-    private static boolean isFixed(Object container) {
-        try {
-            if (container instanceof Map<?, ?> map) {
-                map.putAll(Map.of());
-            } else {
-                ((Collection<?>) container).addAll(List.of());
-            }
-            return false;
-        } catch (UnsupportedOperationException e) {
-            return true;
-        }
+    /** Whether the object has transient fields. */
+    boolean hasCaches() {
+        return hasCaches;
     }
 
-    @SuppressWarnings("unchecked") // The codec was made for what this container contains.
-    private static <C, E> StateField filled(
-            Field field, String shape, Container<C, E> container, Codec<Object> elements) {
-        return new StateField.OfContainer<>(field, shape, container, new Runs<>((Codec<E>) elements));
+    /** Whether a transient field may refer to a mutable element of the state. */
+    boolean mayCacheElements() {
+        return mayCacheElements;
     }
 
-    /** Writes the state of an object: of each field its name, its type and what it holds. */
-    void write(Object object, SnapshotWriter out) throws IOException {
-        out.writeInt(fields.size());
-        for (StateField field : fields.values()) {
-            out.writeString(field.name());
-            out.writeString(field.shape());
-            field.write(object, out);
-        }
+    /** Begins to track a new object. Throws an {@link UnfitException} if its initial state could not be restored. */
+    PlainState initial(Object object) {
+        return PlainState.of(List.copyOf(fields.values()), object, Map.of());
     }
 
-    /** Gives an object a state that was written. A field that was not there then keeps what it has. */
-    void read(Object object, SnapshotReader in) throws IOException {
+    /** Gives a new object a state that was written. A field that was not there then keeps what it has. */
+    PlainState read(Object object, SnapshotReader in) throws IOException {
+        Map<String, PlainState.Stored> stored = new TreeMap<>();
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readString();
             String shape = in.readString();
             try {
-                reader(name, Shape.parse(shape)).read(object, in);
+                List<Object> elements = reader(name, Shape.parse(shape)).read(in);
+                if (fields.containsKey(name)) {
+                    stored.put(
+                            name,
+                            new PlainState.Stored(
+                                    elements, !fields.get(name).shape().equals(shape)));
+                }
             } catch (UnfitException e) {
                 throw new IOException("this version cannot read the stored field " + owner.getSimpleName() + "." + name
                         + ": " + e.getMessage());
             }
+        }
+        try {
+            return PlainState.of(List.copyOf(fields.values()), object, stored);
+        } catch (UnfitException e) {
+            throw new IOException("this version cannot restore " + e.getMessage());
         }
     }
 
@@ -170,10 +204,11 @@ final class StateFields {
         }
         boolean isInRuns =
                 written.kind() == Shape.Kind.GENERIC && !written.name().equals("Optional");
-        return (object, in) -> {
+        return in -> {
             while (in.readByteArray().length > 0 && isInRuns) {
                 // Discarded.
             }
+            return List.of();
         };
     }
 

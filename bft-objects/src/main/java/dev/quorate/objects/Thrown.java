@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * A declared exception, which travels as the arguments of its constructor: the message, its fields, or both, the message first.
- * Which of them its constructor takes is tried out when the service or the proxy is made.
+ * Which of them its constructor takes is tried out when the service or the proxy is made. A subclass travels as the most specific
+ * class that is declared.
  */
 final class Thrown {
     private static final String PROBE = "a message";
@@ -29,8 +30,14 @@ final class Thrown {
     private final Constructor<? extends Exception> constructor;
     private final boolean hasMessage;
 
-    private Thrown(Class<? extends Exception> type) {
+    /** The declared classes that are more specific. */
+    private final List<Class<? extends Exception>> subclasses;
+
+    private Thrown(Class<? extends Exception> type, List<Class<? extends Exception>> declared) {
         this.type = type;
+        this.subclasses = declared.stream()
+                .filter(each -> each != type && type.isAssignableFrom(each))
+                .toList();
         this.fields = fields(type);
         for (Field field : fields) {
             try {
@@ -60,17 +67,22 @@ final class Thrown {
 
     /** Those that a method declares, and the permitted ones of those that are sealed. */
     static List<Thrown> of(Class<?>... declared) {
-        List<Thrown> all = new ArrayList<>();
+        List<Class<? extends Exception>> all = concrete(declared);
+        return all.stream().map(each -> new Thrown(each, all)).toList();
+    }
+
+    private static List<Class<? extends Exception>> concrete(Class<?>... declared) {
+        List<Class<? extends Exception>> all = new ArrayList<>();
         for (Class<?> each : declared) {
             if (each == Exception.class || each == RuntimeException.class || !Exception.class.isAssignableFrom(each)) {
                 throw new UnfitException(
                         "it throws " + each.getSimpleName() + ", which may be anything: name the exceptions");
             }
             if (each.isSealed()) {
-                all.addAll(of(each.getPermittedSubclasses()));
+                all.addAll(concrete(each.getPermittedSubclasses()));
             }
             if (!Modifier.isAbstract(each.getModifiers())) {
-                all.add(new Thrown(each.asSubclass(Exception.class)));
+                all.add(each.asSubclass(Exception.class));
             }
         }
         return all;
@@ -116,9 +128,9 @@ final class Thrown {
         }
     }
 
-    /** Whether it is exactly this one: a subclass would not arrive as what it is. */
+    /** Whether it travels as this class. */
     boolean is(Throwable exception) {
-        return exception.getClass() == type;
+        return type.isInstance(exception) && subclasses.stream().noneMatch(each -> each.isInstance(exception));
     }
 
     String shape() {
@@ -129,7 +141,7 @@ final class Thrown {
 
     void write(Throwable exception, CodedOutputStream out) throws IOException {
         if (hasMessage) {
-            MESSAGE.write(exception.getMessage(), out);
+            MESSAGE.write(Messages.of(exception), out);
         }
         for (int i = 0; i < fields.size(); i++) {
             try {

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.Protocol;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -46,7 +52,7 @@ class ObjectSimulationTest {
 
         @Override
         public long get(String name) {
-            readers.merge(name, 1, Integer::sum);
+            readers.merge(String.valueOf(name), 1, Integer::sum);
             return value;
         }
     }
@@ -55,7 +61,8 @@ class ObjectSimulationTest {
     void aReadThatChangesSomethingIsNamed() {
         assertThatThrownBy(() -> ObjectSimulation.of(Counter.class, Nosy::new).requireHolds(3))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("Counter.get(String) long is @ReadOnly, and changes the state");
+                .hasMessageContaining(
+                        "Counter.get(String) long is @ReadOnly, and changes the state of the object: Nosy.readers");
     }
 
     /** Depends on what is in none of its fields. */
@@ -80,7 +87,97 @@ class ObjectSimulationTest {
                         () -> ObjectSimulation.of(Counter.class, Forgetful::new).requireHolds(30))
                 .isInstanceOf(AssertionError.class)
                 .satisfies(e -> assertThat(e.getMessage())
-                        .containsPattern("The service of replica \\d answered to (add|get)\\(\\w+\\) at s=\\d+: \\d+")
+                        .containsPattern(
+                                "(add|get)\\(.*\\) gives \\S+ in an object that ran on, but \\S+ in one that was restored")
                         .containsPattern("to repeat it: run\\(\\d+\\) of the same Simulation"));
+    }
+
+    private record Amount(long cents) {
+        Amount {
+            if (cents <= 0) {
+                throw new IllegalArgumentException("not positive");
+            }
+        }
+    }
+
+    interface Till {
+        void take(String name, Amount amount, List<Double> rates);
+    }
+
+    private static final class Recording implements Till {
+        private final StoredMap<String, Long> sums = new StoredMap<>();
+        private final transient Set<Object> seen;
+        private long calls;
+
+        private Recording(Set<Object> seen) {
+            this.seen = seen;
+        }
+
+        @Override
+        public void take(String name, Amount amount, List<Double> rates) {
+            seen.addAll(Arrays.asList(name, amount));
+            seen.addAll(rates);
+            sums.put(name, Math.addExact(calls++, amount.cents()));
+        }
+    }
+
+    @Test
+    void hostileValuesReachAnObjectWithStoredCollectionsAndRecordsThatCheck() {
+        Set<Object> seen = new HashSet<>();
+        ObjectSimulation.of(Till.class, () -> new Recording(seen)).requireHolds(2);
+        assertThat(seen).contains(null, "a", new Amount(1), new Amount(Long.MAX_VALUE), Double.NaN);
+    }
+
+    /** The order of both differs from process to process. */
+    private record Team(Set<String> members, Map<String, Integer> shifts) {
+        Team {
+            members = Set.copyOf(members);
+            shifts = Map.copyOf(shifts);
+        }
+    }
+
+    interface Duty {
+        void assign(Team team);
+    }
+
+    private static final class FirstMember implements Duty {
+        private String onDuty = "";
+
+        @Override
+        public void assign(Team team) {
+            onDuty = team.members().stream().findFirst().orElse(onDuty);
+        }
+    }
+
+    private static final class FirstShift implements Duty {
+        private final StoredValue<String> onDuty = new StoredValue<>();
+
+        @Override
+        public void assign(Team team) {
+            team.shifts().keySet().stream().findFirst().ifPresent(onDuty::set);
+        }
+    }
+
+    private static final class LeastMember implements Duty {
+        private final List<Team> teams = new ArrayList<>();
+        private String onDuty = "";
+
+        @Override
+        public void assign(Team team) {
+            teams.add(team);
+            onDuty = team.members().stream().sorted().findFirst().orElse(onDuty);
+        }
+    }
+
+    @Test
+    void dependenceOnTheOrderOfAnImmutableSetOrMapIsFound() {
+        assertThatThrownBy(
+                        () -> ObjectSimulation.of(Duty.class, FirstMember::new).requireHolds(3))
+                .hasMessageContaining("After assign(Team[")
+                .hasMessageContaining("FirstMember.onDuty of Duty differs");
+        assertThatThrownBy(
+                        () -> ObjectSimulation.of(Duty.class, FirstShift::new).requireHolds(20))
+                .hasMessageContaining("Duty.onDuty differs");
+        ObjectSimulation.of(Duty.class, LeastMember::new).requireHolds(1);
     }
 }

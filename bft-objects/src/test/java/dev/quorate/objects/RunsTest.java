@@ -10,6 +10,7 @@ import dev.quorate.objects.codec.Codecs;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class RunsTest {
-    private static final Codec<String> CODEC = Codecs.of(String.class);
+    private static final Codec<Object> CODEC = Codecs.of((Type) String.class);
 
     /** Notes the parts that it is given. */
     private static final class Parts extends SnapshotWriter {
@@ -40,9 +41,9 @@ class RunsTest {
         }
     }
 
-    private static Parts write(Runs<String> runs, Collection<String> elements) throws IOException {
+    private static Parts write(Runs runs, Collection<String> elements) throws IOException {
         Parts out = new Parts(new ByteArrayOutputStream());
-        runs.write(elements, out);
+        runs.write(Contents.empty(CODEC, false).with(elements), out);
         return out;
     }
 
@@ -59,8 +60,8 @@ class RunsTest {
     void whatIsWrittenIsRead() throws IOException {
         for (int count : new int[] {0, 1, 100, 30_000}) {
             NavigableSet<String> elements = elements(count);
-            byte[] bytes = write(new Runs<>(CODEC), elements).bytes.toByteArray();
-            List<String> read = new ArrayList<>();
+            byte[] bytes = write(new Runs(), elements).bytes.toByteArray();
+            List<Object> read = new ArrayList<>();
             Runs.read(new SnapshotReader(new ByteArrayInputStream(bytes)), CODEC, read::add);
             assertThat(read).containsExactlyElementsOf(elements);
         }
@@ -68,7 +69,7 @@ class RunsTest {
 
     @Test
     void aSmallChangeChangesFewParts() throws IOException {
-        Runs<String> runs = new Runs<>(CODEC);
+        Runs runs = new Runs();
         NavigableSet<String> elements = elements(50_000);
         Parts before = write(runs, elements);
         elements.add("element in the middle of them");
@@ -79,17 +80,17 @@ class RunsTest {
         assertThat(before.parts).hasSizeGreaterThan(10);
         assertThat(after.parts.stream().filter(part -> !known.contains(part))).hasSizeLessThanOrEqualTo(4);
         assertThat(after.bytes.toByteArray())
-                .isEqualTo(write(new Runs<>(CODEC), elements).bytes.toByteArray());
+                .isEqualTo(write(new Runs(), elements).bytes.toByteArray());
     }
 
     @Test
     void equalContentIsDividedEquallyWhateverWasBefore() throws IOException {
-        Runs<String> runs = new Runs<>(CODEC);
+        Runs runs = new Runs();
         NavigableSet<String> elements = elements(20_000);
         write(runs, elements);
         elements.removeIf(element -> element.hashCode() % 3 == 0);
         List<SnapshotPart> grown = write(runs, elements).parts;
-        List<SnapshotPart> fresh = write(new Runs<>(CODEC), elements).parts;
+        List<SnapshotPart> fresh = write(new Runs(), elements).parts;
 
         assertThat(grown.stream().map(SnapshotPart::digests))
                 .containsExactlyElementsOf(

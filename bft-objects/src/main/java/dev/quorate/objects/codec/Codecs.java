@@ -205,7 +205,8 @@ public final class Codecs {
     private Codec<?> collection(Class<?> type, Type[] arguments) {
         Codec<Object> element = LISTS.contains(type) || DEQUES.contains(type) ? codec(arguments[0]) : key(arguments[0]);
         if (LISTS.contains(type)) {
-            return collection("List", element, ArrayList::new, ArrayList::new);
+            return collection(
+                    "List", element, type == Collection.class ? TreeSet::new : ArrayList::new, ArrayList::new);
         } else if (DEQUES.contains(type)) {
             return collection("Deque", element, ArrayDeque::new, ArrayDeque::new);
         } else if (SORTED_SETS.contains(type)) {

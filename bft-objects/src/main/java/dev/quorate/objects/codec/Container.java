@@ -1,8 +1,9 @@
 package dev.quorate.objects.codec;
 
 import java.util.AbstractMap;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 
 /**
  * What maps and collections have in common: a map is a collection of its entries.
@@ -31,8 +33,21 @@ public interface Container<C, E> {
         /** In an order that may differ from machine to machine. */
         NONE;
 
-        /** The order of this collection or map. */
+        /** The order of this collection or map, which may be a view of another one. */
         public static Order of(Object container) {
+            Order order = ofClass(container);
+            if (order != NONE) {
+                return order;
+            }
+            // Views pass on the characteristics of what they show. Those of an EnumMap do not report theirs.
+            Collection<?> keys = Trees.keys(container);
+            boolean isOrdered = keys.spliterator().hasCharacteristics(Spliterator.ORDERED)
+                    || keys.getClass().getName().startsWith("java.util.EnumMap$");
+            return isOrdered ? ARRIVAL : NONE;
+        }
+
+        /** The order that its class promises. */
+        public static Order ofClass(Object container) {
             if (container instanceof SortedMap<?, ?> map) {
                 return map.comparator() == null ? NATURAL : COMPARATOR;
             } else if (container instanceof SortedSet<?> set) {
@@ -41,7 +56,6 @@ public interface Container<C, E> {
                 return NATURAL;
             }
             boolean isListed = container instanceof List
-                    || container instanceof Deque
                     || container instanceof Queue
                     || container instanceof LinkedHashMap
                     || container instanceof LinkedHashSet;
@@ -55,6 +69,23 @@ public interface Container<C, E> {
     void add(C container, E element);
 
     void clear(C container);
+
+    /** Replaces what it contains. A tree takes the elements in their order, without comparing them: call {@link #sort} next. */
+    void fill(C container, List<E> elements);
+
+    /** Sorts a tree again if its keys contradict its order, as after a new version has changed how they are compared. */
+    default void sort(C container) {
+        if (!Trees.check(container).isSorted()) {
+            List<E> elements = copy(container);
+            clear(container);
+            elements.forEach(element -> add(container, element));
+        }
+    }
+
+    /** What it contains now, in its order. */
+    default List<E> copy(C container) {
+        return new ArrayList<>(elements(container));
+    }
 
     /** The container of this kind for maps. */
     final class OfMap<K, V> implements Container<Map<K, V>, Map.Entry<K, V>> {
@@ -71,6 +102,23 @@ public interface Container<C, E> {
         @Override
         public void clear(Map<K, V> map) {
             map.clear();
+        }
+
+        @Override
+        public void fill(Map<K, V> map, List<Map.Entry<K, V>> entries) {
+            map.clear();
+            if (map instanceof SortedMap<K, V> tree) {
+                Trees.fill(tree, entries);
+            } else {
+                entries.forEach(entry -> add(map, entry));
+            }
+        }
+
+        @Override
+        public List<Map.Entry<K, V>> copy(Map<K, V> map) {
+            List<Map.Entry<K, V>> entries = new ArrayList<>();
+            map.forEach((key, value) -> entries.add(entry(key, value)));
+            return entries;
         }
 
         static <K, V> Map.Entry<K, V> entry(K key, V value) {
@@ -93,6 +141,31 @@ public interface Container<C, E> {
         @Override
         public void clear(Collection<E> collection) {
             collection.clear();
+        }
+
+        @Override
+        public void fill(Collection<E> collection, List<E> elements) {
+            if (hasFixedSize(collection)) {
+                if (collection.size() != elements.size()) {
+                    throw new UnfitException("it had " + elements.size() + " elements, and has a fixed size of "
+                            + collection.size() + " now: use an ArrayList");
+                }
+                Collections.copy((List<E>) collection, elements);
+                return;
+            }
+            collection.clear();
+            if (collection instanceof SortedSet<E> tree) {
+                Trees.fill(tree, elements);
+            } else if (collection instanceof List) {
+                collection.addAll(elements);
+            } else {
+                elements.forEach(collection::add);
+            }
+        }
+
+        /** Whether it is from {@code Arrays.asList}. */
+        public static boolean hasFixedSize(Object collection) {
+            return collection.getClass().getName().equals("java.util.Arrays$ArrayList");
         }
     }
 }

@@ -3,7 +3,10 @@ package dev.quorate.objects.codec;
 import com.google.protobuf.CodedOutputStream;
 import dev.quorate.objects.codec.Container.Order;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -12,7 +15,8 @@ import java.util.random.RandomGenerator;
  * A collection or a map inside of a value: how many elements, and each of them.
  *
  * <p>It is read as one that iterates in the same order. Where the order has no meaning, as in a {@code HashMap} that is
- * declared as a {@code Map}, the elements are written in the order of their bytes.
+ * declared as a {@code Map}, the elements are written in the order of their bytes. A comparator is not written: the elements keep their
+ * order if the declared type is not a sorted one.
  */
 final class ContainerCodec<C, E> implements Codec<C> {
     private static final int MAX_SAMPLE = 3;
@@ -43,7 +47,7 @@ final class ContainerCodec<C, E> implements Codec<C> {
     @Override
     public void write(C value, CodedOutputStream out) throws IOException {
         Order order = Order.of(value);
-        if (order == Order.COMPARATOR) {
+        if (order == Order.COMPARATOR && Order.ofClass(listed.get()) == Order.NATURAL) {
             throw new IllegalStateException(
                     "a " + value.getClass().getSimpleName() + " inside of a value is sorted by a"
                             + " comparator, which cannot be written: let its elements implement Comparable instead");
@@ -80,10 +84,26 @@ final class ContainerCodec<C, E> implements Codec<C> {
 
     C read(Source in, Decoder<E> elements) throws IOException {
         C value = in.in().readBool() ? sorted.get() : listed.get();
+        List<E> all = new ArrayList<>();
         for (int left = in.in().readUInt32(); left > 0; left--) {
-            container.add(value, elements.read(in)); // Each takes at least a byte of what there is.
+            all.add(elements.read(in)); // Each takes at least a byte of what there is.
         }
-        return value;
+        if (in.isForeign()) {
+            for (E each : all) {
+                container.add(value, each);
+            }
+            return value;
+        }
+        // Whatever a replica has written must be read, even a key that cannot be compared.
+        C roomy = value instanceof ArrayDeque && all.contains(null) ? dequeWithNulls() : value;
+        container.fill(roomy, all);
+        container.sort(roomy);
+        return roomy;
+    }
+
+    @SuppressWarnings({"unchecked", "JdkObsolete"}) // An ArrayDeque has no nulls, so the declared type is Deque.
+    private C dequeWithNulls() {
+        return (C) new LinkedList<E>();
     }
 
     @Override
@@ -98,9 +118,16 @@ final class ContainerCodec<C, E> implements Codec<C> {
 
     @Override
     public C sample(RandomGenerator random) {
-        C value = listed.get();
-        for (int left = random.nextInt(MAX_SAMPLE); left > 0; left--) {
-            container.add(value, element.sample(random));
+        C value = HostileRandom.strikes(random, 4) ? sorted.get() : listed.get();
+        int size = random.nextInt(HostileRandom.strikes(random, 2) ? 2 * MAX_SAMPLE : MAX_SAMPLE);
+        E last = null;
+        for (int i = 0; i < size; i++) {
+            last = i > 0 && HostileRandom.strikes(random, 4) ? last : element.sample(random);
+            try {
+                container.add(value, last);
+            } catch (RuntimeException e) {
+                // No client could send it either: a null in a sorted set, say.
+            }
         }
         return value;
     }

@@ -6,6 +6,11 @@ import java.util.random.RandomGenerator;
 
 /** Whatever is not primitive may be null. A byte says so; it also gives every element of a collection a length. */
 record Nullable<T>(Codec<T> codec) implements Codec<T> {
+    /** One in so many hostile samples is null. */
+    private static final int NULL_RARITY = 6;
+
+    private static final int SAMPLE_ATTEMPTS = 24;
+
     @Override
     public void write(T value, CodedOutputStream out) throws IOException {
         out.writeBoolNoTag(value != null);
@@ -29,8 +34,19 @@ record Nullable<T>(Codec<T> codec) implements Codec<T> {
         return codec.isConstant();
     }
 
+    /** A record may refuse its components. Later attempts draw from more values, and null is the last resort. */
     @Override
     public T sample(RandomGenerator random) {
-        return codec.sample(random);
+        if (HostileRandom.strikes(random, NULL_RARITY)) {
+            return null;
+        }
+        for (int attempt = 0; attempt < SAMPLE_ATTEMPTS; attempt++) {
+            try {
+                return codec.sample(attempt < SAMPLE_ATTEMPTS / 3 ? random : new HostileRandom(random.nextLong()));
+            } catch (IllegalArgumentException e) {
+                // Try other components.
+            }
+        }
+        return null;
     }
 }

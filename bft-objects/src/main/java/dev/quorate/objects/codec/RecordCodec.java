@@ -73,7 +73,15 @@ final class RecordCodec<T> implements Codec<T> {
         try {
             return accessor.invoke(value);
         } catch (InvocationTargetException | IllegalAccessException e) {
+            passOnExhaustion(e);
             throw new IllegalStateException(accessor + " failed", e);
+        }
+    }
+
+    /** Other replicas may have enough memory or stack, so running out must not become a result. */
+    private static void passOnExhaustion(ReflectiveOperationException e) {
+        if (e.getCause() instanceof VirtualMachineError error) {
+            throw error;
         }
     }
 
@@ -92,8 +100,9 @@ final class RecordCodec<T> implements Codec<T> {
 
     static <T> T create(Constructor<T> constructor, Object[] values) {
         try {
-            return constructor.newInstance(values);
+            return HashOrders.apply(constructor, constructor.newInstance(values));
         } catch (InvocationTargetException e) {
+            passOnExhaustion(e);
             throw new IllegalArgumentException(
                     constructor.getDeclaringClass().getSimpleName() + " refuses its components", e.getCause());
         } catch (ReflectiveOperationException e) {

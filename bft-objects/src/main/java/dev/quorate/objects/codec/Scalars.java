@@ -122,7 +122,7 @@ final class Scalars {
                         false,
                         (v, out) -> out.writeByteArrayNoTag(v),
                         in -> in.in().readByteArray(),
-                        random -> new byte[few(random)])));
+                        random -> new byte[Extremes.length(random, few(random))])));
     }
 
     private Scalars() {}
@@ -146,7 +146,9 @@ final class Scalars {
             Basic.Writer<T> writer,
             Basic.Reader<T> reader,
             Function<RandomGenerator, T> sampler) {
-        ALL.put(primitive, new Basic<>(primitive.getSimpleName(), true, writer, reader, sampler));
+        ALL.put(
+                primitive,
+                new Basic<>(primitive.getSimpleName(), true, writer, reader, Extremes.beside(boxed, sampler)));
         add(boxed, writer, reader, sampler);
     }
 
@@ -155,7 +157,10 @@ final class Scalars {
             Basic.Writer<T> writer,
             Basic.Reader<T> reader,
             Function<RandomGenerator, ? extends T> sampler) {
-        ALL.put(type, new Nullable<>(new Basic<>(type.getSimpleName(), true, writer, reader, sampler)));
+        ALL.put(
+                type,
+                new Nullable<>(
+                        new Basic<>(type.getSimpleName(), true, writer, reader, Extremes.beside(type, sampler))));
     }
 
     private static int few(RandomGenerator random) {

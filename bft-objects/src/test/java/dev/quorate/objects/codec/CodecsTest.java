@@ -14,6 +14,8 @@ import java.time.LocalTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -115,7 +118,7 @@ class CodecsTest {
                 new ArrayList<>(List.of("Aa", "BB", "C#", "x", "y")); // Three of them have the same hash code.
         Map<String, Integer> one = new HashMap<>();
         keys.forEach(key -> one.put(key, 1));
-        java.util.Collections.reverse(keys);
+        Collections.reverse(keys);
         Map<String, Integer> other = new HashMap<>(1 << 10);
         keys.forEach(key -> other.put(key, 1));
 
@@ -136,8 +139,58 @@ class CodecsTest {
                 codec.decode(codec.encode(new Held(new TreeMap<>(arrival)))).map();
         sorted.put("aa", 3);
         assertThat(sorted.keySet()).containsExactly("a", "aa", "b");
-        assertThatThrownBy(() -> codec.encode(new Held(new TreeMap<>(Comparator.reverseOrder()))))
+    }
+
+    private record Sorted(SortedMap<String, Integer> map) {}
+
+    @Test
+    void aComparatorGivesTheOrderButIsNotWritten() {
+        TreeMap<String, Integer> descending = new TreeMap<>(Comparator.reverseOrder());
+        descending.putAll(Map.of("a", 1, "b", 2));
+        Codec<Held> codec = Codecs.of(Held.class);
+
+        assertThat(codec.decode(codec.encode(new Held(descending))).map().keySet())
+                .containsExactly("b", "a");
+        assertThatThrownBy(() -> Codecs.of(Sorted.class).encode(new Sorted(descending)))
                 .hasMessageContaining("sorted by a comparator");
+    }
+
+    private record Any(Collection<String> elements) {}
+
+    /** In this order, "b" comes after "aa"; in the order of their bytes, before it. */
+    @Test
+    void viewsKeepTheirOrderUnlessItMayBeAHashTables() {
+        Map<String, String> pairs = Map.of("aa", "aa", "b", "b", "ccc", "ccc");
+        TreeMap<String, String> tree = new TreeMap<>(pairs);
+        Map<String, String> linked = new LinkedHashMap<>(tree);
+        Map<DayOfWeek, String> days =
+                new EnumMap<>(Map.of(DayOfWeek.MONDAY, "aa", DayOfWeek.FRIDAY, "b", DayOfWeek.SUNDAY, "ccc"));
+        Codec<Any> codec = Codecs.of(Any.class);
+        for (Collection<String> ordered : List.of(
+                tree.keySet(),
+                tree.values(),
+                linked.keySet(),
+                linked.values(),
+                days.values(),
+                Collections.unmodifiableCollection(tree.values()),
+                Collections.unmodifiableSet(tree.tailMap("a").keySet()),
+                Collections.unmodifiableMap(tree).values(),
+                Collections.synchronizedMap(linked).keySet())) {
+            assertThat(codec.decode(codec.encode(new Any(ordered))).elements()).containsExactly("aa", "b", "ccc");
+        }
+        for (Collection<String> unordered : List.of(
+                pairs.keySet(),
+                pairs.values(),
+                Set.copyOf(pairs.keySet()),
+                new HashMap<>(pairs).values(),
+                new ConcurrentHashMap<>(pairs).keySet(),
+                tree.tailMap("a").values(), // Its class is that of pairs.values().
+                Collections.unmodifiableSet(new HashSet<>(pairs.keySet())),
+                Collections.unmodifiableMap(new HashMap<>(pairs)).values())) {
+            assertThat(codec.decode(codec.encode(new Any(unordered))).elements())
+                    .containsExactly("b", "aa", "ccc");
+        }
+        assertThat(codec.encode(new Any(Set.of("aa", "b")))).isEqualTo(codec.encode(new Any(Set.of("b", "aa"))));
     }
 
     private record Days(Map<DayOfWeek, Integer> days) {}

@@ -98,8 +98,13 @@ public final class ReplayChecker implements Checker {
     /** May be called before the end, too: says what is wrong so far. */
     @Override
     public Optional<Violation> finish() {
-        return new Replay(services.get(), limits, words, List.copyOf(batches.values()), ordered, reads)
-                .run()
-                .map(explanation -> Invariant.LINEARIZABILITY.violated(explanation));
+        try {
+            return new Replay(services.get(), limits, words, List.copyOf(batches.values()), ordered, reads)
+                    .run()
+                    .map(explanation -> Invariant.LINEARIZABILITY.violated(explanation));
+        } catch (AssertionError e) {
+            return Optional.of(
+                    Invariant.LINEARIZABILITY.violated("The service fails its own check: " + e.getMessage()));
+        }
     }
 }

@@ -1,0 +1,169 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateView;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.StateField.Saved;
+import dev.quorate.objects.codec.UnfitException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+
+/**
+ * An object, and what its plain fields held when the last call had succeeded.
+ *
+ * <p>One rule keeps a replica that runs on like one that was restored. When a call ends, the object is {@linkplain #settle made equal}
+ * to what a restore would give. If that is impossible, or the call has thrown, the last good state is {@linkplain #moveTo moved to} a
+ * new object.
+ */
+final class PlainState {
+    /**
+     * The elements of a field in a snapshot.
+     *
+     * @param isConverted whether they were written with another type. A converter may return any object, so they need a round trip
+     */
+    record Stored(List<Object> elements, boolean isConverted) {}
+
+    private final List<StateField> fields;
+    private final Object object;
+    /** For each field. Replaced as a whole, because views share it. */
+    private Saved[] saved;
+
+    private PlainState(List<StateField> fields, Object object) {
+        this.fields = fields;
+        this.object = object;
+        this.saved = new Saved[fields.size()];
+    }
+
+    /**
+     * @param object a new one
+     * @param stored by the names of the fields; the others keep their initial values
+     * @throws UnfitException if a field could not be restored from what it then holds
+     */
+    static PlainState of(List<StateField> fields, Object object, Map<String, Stored> stored) {
+        PlainState state = new PlainState(fields, object);
+        state.fill(i -> stored.containsKey(fields.get(i).name())
+                ? stored.get(fields.get(i).name()).elements()
+                : null);
+        for (int i = 0; i < fields.size(); i++) {
+            StateField field = fields.get(i);
+            Stored read = stored.get(field.name());
+            if (read != null) {
+                field.sort(object);
+            }
+            boolean isAsRead = read != null && !read.isConverted();
+            Saved tracked = field.track(object, isAsRead ? field.none().with(field.elements(object)) : field.none());
+            // Without a shape, a tree is rebuilt.
+            state.saved[i] = isAsRead ? tracked : new Saved(field.none(), null, tracked.incomparable(), false);
+        }
+        state.settle();
+        return state;
+    }
+
+    /** @param elements by the index of a field; null for one that stays as it is */
+    private void fill(IntFunction<List<Object>> elements) {
+        for (boolean isLast : new boolean[] {false, true}) {
+            for (int i = 0; i < fields.size(); i++) {
+                StateField field = fields.get(i);
+                try {
+                    if (field.isFilledLast(object) == isLast && elements.apply(i) != null) {
+                        field.fill(object, elements.apply(i));
+                    }
+                } catch (UnfitException e) {
+                    throw named(field, e);
+                }
+            }
+        }
+    }
+
+    private static UnfitException named(StateField field, UnfitException e) {
+        return new UnfitException(field.label() + ": " + e.getMessage());
+    }
+
+    Object object() {
+        return object;
+    }
+
+    /**
+     * Makes the object equal to what a restore would give, and takes that as the last good state.
+     *
+     * @return whether copies have taken the place of any elements
+     * @throws UnfitException if that is impossible. The last good state stays, and the object must be given up
+     */
+    boolean settle() {
+        Saved[] next = new Saved[saved.length];
+        boolean isReplaced = false;
+        for (int i = 0; i < next.length; i++) {
+            try {
+                next[i] = fields.get(i).settle(object, saved[i]);
+            } catch (UnfitException e) {
+                throw named(fields.get(i), e);
+            }
+            isReplaced |= next[i].isReplaced();
+        }
+        saved = next;
+        return isReplaced;
+    }
+
+    /** Whether the object is certain to be in the last good state. */
+    boolean isUnchanged() {
+        for (int i = 0; i < saved.length; i++) {
+            if (!isUnchanged(fields.get(i), saved[i])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isUnchanged(StateField field, Saved last) {
+        if (field.field().getType().isPrimitive()) {
+            return MutableParts.areSameConstant(last.contents().element(0), StateField.get(field.field(), object));
+        }
+        return last.contents().isListedBy(field.elements(object))
+                && last.contents().isIntact()
+                && (last.shape() == null || last.shape().isIntact());
+    }
+
+    /** Gives a new object the last good state. It takes over the elements that are intact, so this object must be given up. */
+    PlainState moveTo(Object fresh) {
+        PlainState state = new PlainState(fields, fresh);
+        Contents[] contents = new Contents[saved.length];
+        for (int i = 0; i < contents.length; i++) {
+            contents[i] = saved[i].contents().repaired();
+        }
+        state.fill(i -> contents[i].elements());
+        for (int i = 0; i < contents.length; i++) {
+            state.saved[i] = fields.get(i).track(fresh, contents[i]);
+        }
+        return state;
+    }
+
+    /** The last good state, to be written on any thread: of each field its name, its type and what it holds. */
+    StateView freeze() {
+        Saved[] frozen = saved;
+        return out -> {
+            out.writeInt(frozen.length);
+            for (int i = 0; i < frozen.length; i++) {
+                StateField field = fields.get(i);
+                out.writeString(field.name());
+                out.writeString(field.shape());
+                field.write(frozen[i].contents(), out);
+            }
+        };
+    }
+
+    /** For simulations: the bytes of what each field holds now, by its label. */
+    SortedMap<String, Bytes> presentBytes() throws IOException {
+        SortedMap<String, Bytes> all = new TreeMap<>();
+        for (StateField field : fields) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            field.write(field.none().with(field.elements(object)), new SnapshotWriter(bytes));
+            all.put(field.label(), Bytes.wrap(bytes.toByteArray()));
+        }
+        return all;
+    }
+}

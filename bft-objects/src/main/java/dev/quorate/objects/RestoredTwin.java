@@ -1,0 +1,122 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.HashOrders;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** For simulations: repeats each call on a service that was just restored, as if in another process, and compares the two. */
+final class RestoredTwin {
+    private static final String ADVICE = ". Look for state in transient or static fields, for the machine's time or"
+            + " randomness, and for the order of a hash table, Set.of, Set.copyOf, Map.of or Map.copyOf";
+
+    private final ObjectService live;
+    private final Supplier<ObjectService> services;
+    private final BooleanSupplier isWanted;
+    /** Null until it is needed. */
+    private ObjectService restored;
+
+    /** Either a reply or an exception. */
+    private record Outcome(byte[] reply, Exception failure) {
+        static Outcome of(Callable<byte[]> call) {
+            try {
+                return new Outcome(call.call(), null);
+            } catch (Exception e) {
+                return new Outcome(null, e);
+            }
+        }
+
+        /** All that a client learns. */
+        Object seen() {
+            if (failure instanceof OperationRefusedException refusal) {
+                return "refused: " + Bytes.wrap(refusal.reason());
+            }
+            return failure == null ? Bytes.wrap(reply) : "failed";
+        }
+
+        String inWords(Call call) {
+            try {
+                return String.valueOf(failure == null ? call.signature().answer(reply) : failure);
+            } catch (Exception e) {
+                return e.toString();
+            }
+        }
+    }
+
+    /** @param isWanted whether to compare; asked before each call */
+    RestoredTwin(ObjectService live, Supplier<ObjectService> services, BooleanSupplier isWanted) {
+        this.live = live;
+        this.services = services;
+        this.isWanted = isWanted;
+    }
+
+    /** Executes an operation on the live service. Throws an {@link AssertionError} if the restored one ends differently. */
+    byte[] execute(Operation operation) throws Exception {
+        if (!isWanted.getAsBoolean()) {
+            return live.transact(operation);
+        } else if (restored == null) {
+            restored = services.get();
+        }
+        ByteArrayOutputStream before = new ByteArrayOutputStream();
+        live.snapshot(new SnapshotWriter(before));
+        Outcome expected = Outcome.of(() -> live.transact(operation));
+        Outcome actual = HashOrders.varied(() -> {
+            restored.restore(new SnapshotReader(new ByteArrayInputStream(before.toByteArray())));
+            return Outcome.of(() -> restored.transact(operation));
+        });
+        Optional<Call> call = live.objects().call(operation.bytes());
+        if (call.isPresent()) {
+            compare(call.get(), expected, actual);
+        }
+        if (expected.failure != null) {
+            throw expected.failure;
+        }
+        return expected.reply;
+    }
+
+    private void compare(Call call, Outcome expected, Outcome actual) throws IOException {
+        Optional<String> field = firstDifference(fields(live), fields(restored));
+        if (field.isPresent()) {
+            throw new AssertionError("After " + call + ", " + field.get()
+                    + " differs between an object that ran on and one that was restored" + ADVICE);
+        } else if (!expected.seen().equals(actual.seen())) {
+            throw new AssertionError(call + " gives " + expected.inWords(call) + " in an object that ran on, but "
+                    + actual.inWords(call) + " in one that was restored" + ADVICE);
+        }
+    }
+
+    /** What each field holds, plain or stored. */
+    private static SortedMap<String, Object> fields(ObjectService service) throws IOException {
+        SortedMap<String, Object> fields = new TreeMap<>(service.objects().presentBytes());
+        SortedMap<String, SortedMap<Bytes, Bytes>> stored = new TreeMap<>();
+        for (StateMap.Entry entry : service.state().range(Bytes.EMPTY, Optional.empty())) {
+            service.objects()
+                    .collectionOf(entry.key())
+                    .ifPresent(name ->
+                            stored.computeIfAbsent(name, any -> new TreeMap<>()).put(entry.key(), entry.value()));
+        }
+        fields.putAll(stored);
+        return fields;
+    }
+
+    /** The first name under which two states differ. */
+    static Optional<String> firstDifference(SortedMap<String, ?> one, SortedMap<String, ?> other) {
+        return Stream.concat(one.keySet().stream(), other.keySet().stream())
+                .filter(name -> !Objects.equals(one.get(name), other.get(name)))
+                .findFirst();
+    }
+}
