@@ -93,7 +93,7 @@ final class Description {
         List<String> lines = new ArrayList<>();
         objects.forEach((name, object) -> {
             lines.add("object " + name);
-            object.signatures().forEach(signature -> lines.add("method " + signature.description()));
+            object.signatures().forEach(signature -> lines.add("method " + signature.shape()));
             object.fields().declarations().forEach(field -> lines.add("field " + name + "." + field));
         });
         tables.declarations().forEach(declaration -> lines.add("stored " + declaration));

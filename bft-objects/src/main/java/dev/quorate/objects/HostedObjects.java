@@ -32,9 +32,10 @@ final class HostedObjects {
 
     private final CurrentCall current = new CurrentCall();
     private final Tables tables = new Tables();
-    private final Methods methods = new Methods();
     /** By the stored names of their interfaces. */
     private final SortedMap<String, HostedObject> objects = new TreeMap<>();
+
+    private final Methods methods = new Methods(objects.keySet());
     /** Looked up only. */
     private final Map<Signature, HostedObject> targets = new IdentityHashMap<>();
 
@@ -177,8 +178,7 @@ final class HostedObjects {
         };
     }
 
-    /** @param state the map that belongs to these fields */
-    void restore(SnapshotReader in, StateMap state) throws IOException {
+    void restore(SnapshotReader in) throws IOException {
         lastChanged = new SequenceNumber(in.readLong());
         isMapInUse = false;
         for (int left = in.readInt(); left > 0; left--) {
@@ -192,6 +192,10 @@ final class HostedObjects {
                         + ", which this service lacks: add it again, or rename its interface with @KnownAs");
             }
         }
+    }
+
+    /** Checks a map that was restored. */
+    void requireReadable(StateMap state) throws IOException {
         try {
             description().requireReadable(Tables.declarationsInUse(state));
         } catch (UnfitException e) {

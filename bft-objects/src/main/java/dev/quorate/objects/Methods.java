@@ -14,16 +14,26 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The methods of a service. Finds the one that a client calls, also if the client has an earlier version of it. */
 final class Methods {
+    /** In characters. A reason may quote the client's description. */
+    private static final int MAX_REASON = 2_000;
+
+    private final Set<String> objects;
     private final SortedMap<Long, Signature> byId = new TreeMap<>();
     private final SortedMap<String, Signature> byDescription = new TreeMap<>();
 
     /** A method, and how to read the arguments of an earlier version of it. */
     private record Match(Signature signature, List<Decoder<Object>> parameters, String resultShape) {}
+
+    /** @param objects a view of the names of the service's objects */
+    Methods(Set<String> objects) {
+        this.objects = objects;
+    }
 
     void add(Signature signature) {
         Signature twin = byDescription.put(signature.description(), signature);
@@ -37,28 +47,52 @@ final class Methods {
     Call read(Bytes operation) throws OperationRefusedException {
         Codec.Source in = new Codec.Source(CodedInputStream.newInstance(operation.unsafeArray()), true);
         try {
-            long id = in.in().readFixed64();
+            long id = operation.length() < Long.BYTES ? 0 : in.in().readFixed64();
             if (id != Call.DESCRIBED) {
-                Signature signature = Optional.ofNullable(byId.get(id))
-                        .orElseThrow(() -> new UnfitException("it has another version of the interface"));
-                Object[] arguments = arguments(signature.parameters(), in);
-                return exactly(operation, signature.firstFormat(arguments), signature, arguments, Optional.empty());
+                return firstFormat(id, operation, in);
             }
             String description = in.in().readString();
             Signature same = byDescription.get(description);
             if (same != null) {
                 Object[] arguments = arguments(same.parameters(), in);
-                return exactly(operation, same.call(arguments), same, arguments, Optional.of(""));
+                if (!Arrays.equals(same.call(arguments), operation.unsafeArray())) {
+                    throw new IOException("the arguments are written in another way");
+                }
+                return new Call(same, arguments, Optional.of(""));
             }
-            Match match = match(description);
+            Match match = match(MethodShape.parse(description));
             Object[] arguments = arguments(match.parameters(), in);
+            if (!in.in().isAtEnd()) {
+                throw new IOException("bytes follow the arguments");
+            }
             match.signature().call(arguments); // Refuses what could not be written again.
             return new Call(match.signature(), arguments, Optional.of(match.resultShape()));
         } catch (UnfitException e) {
-            throw new OperationRefusedException("The replicas cannot serve this client's call: " + e.getMessage());
+            String reason = e.getMessage();
+            throw new OperationRefusedException("The replicas cannot serve this client's call: "
+                    + (reason.length() > MAX_REASON ? reason.substring(0, MAX_REASON) + "..." : reason));
         } catch (IOException | RuntimeException e) {
             throw new OperationRefusedException("The arguments of the call are malformed, or their types refuse them");
         }
+    }
+
+    /** The reasons must stay as they are: a replica that replays a stored log compares its results with those in the log. */
+    private Call firstFormat(long id, Bytes operation, Codec.Source in) throws OperationRefusedException {
+        Signature signature = byId.get(id);
+        if (signature == null) {
+            throw new OperationRefusedException("The replicas have no such method. They have "
+                    + String.join(", ", objects) + ", perhaps in another version than this client");
+        }
+        try {
+            Object[] arguments = arguments(signature.parameters(), in);
+            if (Arrays.equals(signature.firstFormat(arguments), operation.unsafeArray())) {
+                return new Call(signature, arguments, Optional.empty());
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new OperationRefusedException("these are not the arguments of " + signature.withExceptions());
+        }
+        throw new OperationRefusedException(
+                "the arguments of " + signature.withExceptions() + " are written in another way");
     }
 
     private static Object[] arguments(List<? extends Decoder<Object>> parameters, Codec.Source in) throws IOException {
@@ -66,31 +100,21 @@ final class Methods {
         for (int i = 0; i < arguments.length; i++) {
             arguments[i] = parameters.get(i).read(in);
         }
-        if (!in.in().isAtEnd()) {
-            throw new IOException("bytes follow the arguments");
-        }
         return arguments;
-    }
-
-    /** Each value has one encoding. */
-    private static Call exactly(
-            Bytes operation, byte[] written, Signature signature, Object[] arguments, Optional<String> resultShape)
-            throws IOException {
-        if (!Arrays.equals(written, operation.unsafeArray())) {
-            throw new IOException("the arguments are written in another way");
-        }
-        return new Call(signature, arguments, resultShape);
     }
 
     /** Throws an {@link UnfitException} unless this version serves clients that have the method with this description. */
     void requireServes(String description) {
-        if (!byDescription.containsKey(description)) {
-            match(description);
+        MethodShape earlier = MethodShape.parse(description);
+        Signature same = byDescription.get(earlier.withoutConstants().toString());
+        if (same == null) {
+            match(earlier);
+        } else {
+            match(earlier, same); // It may lack constants.
         }
     }
 
-    private Match match(String description) {
-        MethodShape earlier = MethodShape.parse(description);
+    private Match match(MethodShape earlier) {
         List<Match> matches = new ArrayList<>();
         String reason = "their version has no such method. Rename a method with @KnownAs, and upgrade replicas before"
                 + " clients";
@@ -124,7 +148,7 @@ final class Methods {
         if (earlier.result().isPresent()
                 && result.filter(now -> now.extendsResult(earlier.result().get()))
                         .isEmpty()) {
-            throw new UnfitException("the result was " + earlier.result().get() + ", and is "
+            throw new UnfitException("the result was " + earlier.result().get().withoutConstants() + ", and is "
                     + result.map(Shape::toString).orElse("void") + " now: keep the earlier method beside the new one");
         }
         return new Match(

@@ -57,6 +57,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     ObjectService(HostedObjects objects) {
         this.objects = objects;
+        serviceMap().checkRestoredWith(objects::requireReadable);
     }
 
     /**
@@ -179,7 +180,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     protected final void restoreFields(SnapshotReader in) throws IOException {
-        objects.restore(in, state());
+        objects.restore(in);
     }
 
     @Override

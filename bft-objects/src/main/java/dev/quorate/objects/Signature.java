@@ -7,6 +7,7 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
@@ -26,7 +27,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
@@ -45,19 +45,15 @@ final class Signature {
     private Signature(Class<?> type, Method method) {
         this.method = method;
         this.name = Names.of(type) + "." + Names.of(method);
-        StringJoiner words = new StringJoiner(", ", name + "(", ")");
         for (Parameter parameter : method.getParameters()) {
             parameters.add(Codecs.of(parameter.getParameterizedType(), parameter));
-            words.add(parameters.get(parameters.size() - 1).shape());
         }
         Type returned = returned(method);
         this.result =
                 returned == void.class || returned == Void.class ? Optional.empty() : Optional.of(Codecs.of(returned));
         this.exceptions = Thrown.of(method.getExceptionTypes());
-        this.description = words + result.map(codec -> " " + codec.shape()).orElse("");
-        StringBuilder whole = new StringBuilder(description);
-        exceptions.forEach(each -> whole.append(" throws ").append(each.shape()));
-        this.id = ByteBuffer.wrap(Digest.sha256(whole.toString().getBytes(StandardCharsets.UTF_8))
+        this.description = shape().withoutConstants().toString();
+        this.id = ByteBuffer.wrap(Digest.sha256(withExceptions().getBytes(StandardCharsets.UTF_8))
                         .toArray())
                 .getLong();
     }
@@ -124,6 +120,18 @@ final class Signature {
     /** Its name, and the shapes of its parameters and its result. */
     String description() {
         return description;
+    }
+
+    /** The same with the constants of enums. */
+    MethodShape shape() {
+        return new MethodShape(name, parameters.stream().map(Shape::of).toList(), result.map(Shape::of));
+    }
+
+    /** Its description in the first format. */
+    String withExceptions() {
+        StringBuilder whole = new StringBuilder(description);
+        exceptions.forEach(each -> whole.append(" throws ").append(each.shape()));
+        return whole.toString();
     }
 
     List<Codec<Object>> parameters() {

@@ -24,7 +24,7 @@ class ArchitectureTest {
                             "dev.quorate.crypto",
                             "com.google.protobuf",
                             "java..")
-                    .or(nameMatching("dev.quorate.core.map.ServiceMap")) // From which LocalClient answers watches.
+                    .or(nameMatching("dev.quorate.core.map.ServiceMap.*")) // For LocalClient, and to check restores.
                     .and(com.tngtech.archunit.base.DescribedPredicate.not(nameMatching(SIMULATION))))
             .because("users could write all of this themselves, and production runs without the simulator");
 }

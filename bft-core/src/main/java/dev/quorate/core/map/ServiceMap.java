@@ -40,6 +40,12 @@ public final class ServiceMap {
         void restore(SnapshotReader in) throws IOException;
     }
 
+    /** Refuses a restored map that the service cannot read. */
+    @FunctionalInterface
+    public interface RestoreCheck {
+        void check(StateMap state) throws IOException;
+    }
+
     /** Decides who gets proofs. */
     @FunctionalInterface
     public interface ProofPolicy {
@@ -59,6 +65,7 @@ public final class ServiceMap {
     private final FieldRestorer restorer;
     private final BooleanSupplier isInUse;
     private volatile MapStore store = MapStore.inMemory();
+    private RestoreCheck restoreCheck = state -> {};
     private Tree tree = Tree.empty(store::load);
 
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
@@ -133,6 +140,11 @@ public final class ServiceMap {
         return history;
     }
 
+    /** Sets a check that runs when both the fields and the entries are restored. To be called before the replica starts. */
+    public void checkRestoredWith(RestoreCheck check) {
+        restoreCheck = check;
+    }
+
     /** From now on the map lives in this store. To be called before the replica starts. */
     public void attach(MapStore next) {
         store = next;
@@ -170,6 +182,7 @@ public final class ServiceMap {
         handedOverBytes = 0;
         try {
             restorer.restore(fields);
+            restoreCheck.check(view());
         } finally {
             store.check(); // The service may have read the map. A fault there replaces its exception.
         }
@@ -227,5 +240,6 @@ public final class ServiceMap {
         for (long left = in.readLong(); left > 0; left--) {
             tree = tree.put(Bytes.wrap(in.readByteArray()), Bytes.wrap(in.readByteArray()), SequenceNumber.ZERO);
         }
+        restoreCheck.check(view());
     }
 }

@@ -72,7 +72,11 @@ public final class Codecs {
 
     /** The same for the values of a stored collection, which are read as immutable ones. */
     public static Codec<Object> ofImmutable(Type type, AnnotatedElement declaration) {
-        return new Codecs(List.of(), true).codec(type, declaration);
+        Codec<Object> codec = new Codecs(List.of(), true).codec(type, declaration);
+        if (declaration.isAnnotationPresent(ConvertedBy.class)) {
+            ((Converting) codec).requireNoticeable();
+        }
+        return codec;
     }
 
     /** The codec for the elements of the container in a field. */
@@ -119,7 +123,8 @@ public final class Codecs {
         if (type instanceof Class<?> simple) {
             return converting(of(simple, new Type[0]), simple, simple);
         } else if (type instanceof ParameterizedType generic) {
-            return of((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
+            Class<?> raw = (Class<?>) generic.getRawType();
+            return converting(of(raw, generic.getActualTypeArguments()), generic, raw);
         } else if (type instanceof TypeVariable<?> variable && variables.containsKey(variable)) {
             return codec(variables.get(variable));
         }

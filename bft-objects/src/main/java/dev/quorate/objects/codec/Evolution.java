@@ -1,9 +1,10 @@
 package dev.quorate.objects.codec;
 
-import dev.quorate.objects.codec.Converting.Converter;
 import dev.quorate.objects.codec.Shape.Kind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -52,7 +53,7 @@ public final class Evolution {
 
     private Decoder<?> resolve(Shape written, Codec<?> codec) {
         if (codec instanceof Converting converting) {
-            return converted(written, converting).orElseGet(() -> resolve(written, converting.codec()));
+            return converting.decoder(written).orElseGet(() -> resolve(written, converting.codec()));
         } else if (codec instanceof Frozen frozen) {
             Decoder<?> container = resolve(written, frozen.codec());
             return in -> Frozen.freeze(container.read(in));
@@ -63,29 +64,19 @@ public final class Evolution {
         return scalar(written, codec);
     }
 
-    /** By the first converter that can read it, unless the type is unchanged. */
-    private Optional<Decoder<?>> converted(Shape written, Converting codec) {
-        if (written.withoutConstants().toString().equals(codec.shape())) {
+    /** The same as {@link #decoder}; empty if that is impossible. */
+    Optional<Decoder<Object>> attempt(Shape written, Codec<Object> codec) {
+        try {
+            return Optional.of(decoder(written, codec));
+        } catch (UnfitException e) {
             return Optional.empty();
         }
-        for (Converter converter : codec.converters()) {
-            try {
-                Decoder<?> earlier = STRICT.resolve(written, converter.earlier());
-                return Optional.of(in -> {
-                    Object value = earlier.read(in);
-                    return value == null ? null : converter.function().apply(value);
-                });
-            } catch (UnfitException e) {
-                // This converter is for another version.
-            }
-        }
-        return Optional.empty();
     }
 
     /** Integers may grow, and primitives may be boxed. */
     private static Decoder<?> scalar(Shape written, Codec<?> codec) {
         Codec<?> earlier = written.kind() == Kind.SIMPLE ? Scalars.named(written.name()) : null;
-        if (earlier == codec || (earlier != null && isBoxed(written.name(), codec.shape()))) {
+        if (earlier == codec || (earlier != null && Shape.boxed(written.name()).equals(codec.shape()))) {
             return earlier;
         }
         int from = width(written.name());
@@ -97,12 +88,6 @@ public final class Evolution {
             Number number = (Number) earlier.read(in);
             return number == null ? null : widened(number, to);
         };
-    }
-
-    private static boolean isBoxed(String primitive, String boxed) {
-        return primitive.equalsIgnoreCase(boxed)
-                ? Character.isLowerCase(primitive.charAt(0))
-                : primitive.equals("char") && boxed.equals("Character");
     }
 
     private static int width(String integer) {
@@ -142,7 +127,20 @@ public final class Evolution {
 
     private <C, E> Decoder<C> container(Shape written, ContainerCodec<C, E> codec) {
         Decoder<E> elements = elements(written, codec.element());
-        return in -> codec.read(in, elements);
+        if (written.withoutConstants().toString().equals(codec.shape())) {
+            return in -> codec.read(in, elements);
+        }
+        return in -> {
+            int[] count = {0};
+            C read = codec.read(in, same -> {
+                count[0]++;
+                return elements.read(same);
+            });
+            if (count[0] != (read instanceof Map<?, ?> map ? map.size() : ((Collection<?>) read).size())) {
+                throw new IllegalArgumentException("this version would lose entries that now have equal keys");
+            }
+            return read;
+        };
     }
 
     private void requireConstants(Shape written, Shape present) {
@@ -155,10 +153,16 @@ public final class Evolution {
     }
 
     private Decoder<?> sealed(Shape written, SealedCodec<?> codec) {
-        List<String> names = Shape.of(codec).parts().stream().map(Shape::name).toList();
+        Shape present = Shape.of(codec);
+        List<String> names = present.partNames();
+        boolean isInPlace = present.beginsWithPartsOf(written);
+        if (!isInPlace) {
+            requireDistinct(written.partNames(), codec);
+            requireDistinct(names, codec);
+        }
         List<Decoder<?>> decoders = new ArrayList<>();
         for (Shape permitted : written.parts()) {
-            int index = names.indexOf(permitted.name());
+            int index = isInPlace ? decoders.size() : names.indexOf(permitted.name());
             String missing = codec.name() + " does not permit " + permitted.name();
             if (index >= 0) {
                 decoders.add(resolve(permitted, codec.codecs().get(index)));
@@ -171,6 +175,13 @@ public final class Evolution {
             }
         }
         return in -> decoders.get(in.in().readUInt32()).read(in);
+    }
+
+    private static void requireDistinct(List<String> names, SealedCodec<?> codec) {
+        Names.repeated(names).ifPresent(name -> {
+            throw new UnfitException(codec.name() + " permits two types named " + name
+                    + ": keep the order of its permitted types, and add new ones at the end");
+        });
     }
 
     private Decoder<?> record(Shape written, RecordCodec<?> codec) {

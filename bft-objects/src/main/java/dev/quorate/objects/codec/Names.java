@@ -6,6 +6,9 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Member;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The names that stores and calls use: those in Java, unless {@link KnownAs} gives others. */
 public final class Names {
@@ -31,6 +34,20 @@ public final class Names {
             throw new UnfitException("@KnownAs of " + inJava + " is no Java identifier: give the earlier simple name");
         }
         return known.value();
+    }
+
+    /** The first name that occurs again. */
+    static Optional<String> repeated(List<String> names) {
+        Set<String> seen = new TreeSet<>();
+        return names.stream().filter(name -> !seen.add(name)).findFirst();
+    }
+
+    /** Throws an {@link UnfitException} if a component or a field would get the values of one that was dropped. */
+    public static void requireNotDropped(Class<?> type, String name) {
+        if (isDropped(type, name)) {
+            throw new UnfitException("the name " + name + " is in @Dropped of " + type.getSimpleName()
+                    + ", and stored values may still have it: choose another name");
+        }
     }
 
     /** Whether a record or an object's class declares that it no longer has the component or field of this name. */

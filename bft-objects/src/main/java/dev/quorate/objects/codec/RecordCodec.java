@@ -31,6 +31,7 @@ final class RecordCodec<T> implements Codec<T> {
                 throw new UnfitException("two components of " + type.getSimpleName() + " are known as "
                         + Names.of(component) + ": rename one");
             }
+            Names.requireNotDropped(type, Names.of(component));
             names.add(Names.of(component));
             words.add(
                     Names.of(component) + " " + components.get(accessors.size()).shape());

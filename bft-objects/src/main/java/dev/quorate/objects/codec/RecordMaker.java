@@ -7,22 +7,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Makes a record from the components of another version. What these lack gets its default: from a constructor that leaves it out,
  * or else empty if it is an {@code Optional}.
  */
 final class RecordMaker {
+    private final RecordCodec<?> codec;
+    private final List<String> written;
     private final Constructor<?> constructor;
     /** For each parameter, which of the written components it takes; -1 for an empty {@code Optional}. */
     private final int[] sources;
 
     /** @param written the names of the other version's components */
     RecordMaker(RecordCodec<?> codec, List<String> written) {
-        if (Set.copyOf(written).size() < written.size()) {
-            throw new UnfitException("a record is described with two components of one name");
-        }
+        this.codec = codec;
+        this.written = written;
         List<RecordComponent> all = List.of(codec.type().getRecordComponents());
         List<RecordComponent> taken =
                 all.stream().filter(each -> written.contains(Names.of(each))).toList();
@@ -72,6 +72,26 @@ final class RecordMaker {
         for (int i = 0; i < arguments.length; i++) {
             arguments[i] = sources[i] < 0 ? Optional.empty() : values[sources[i]];
         }
-        return RecordCodec.create(constructor, arguments);
+        Object made = RecordCodec.create(constructor, arguments);
+        if (arguments.length < codec.names().size()) {
+            requireKept(codec, made, values);
+        }
+        return made;
+    }
+
+    /** A constructor is found by the types of its parameters, so it may be one for other components, or for another order. */
+    private <T> void requireKept(RecordCodec<T> record, Object made, Object[] values) {
+        Object[] components = record.valuesOf(made);
+        for (int i = 0; i < components.length; i++) {
+            int source = written.indexOf(record.names().get(i));
+            components[i] = source < 0 ? components[i] : values[source];
+        }
+        if (!Arrays.equals(
+                record.encode(record.create(components)),
+                record.encode(record.type().cast(made)))) {
+            throw new IllegalArgumentException(
+                    "the constructor that gives " + record.type().getSimpleName()
+                            + " its defaults changes other components: let it take these in their order, and pass them on");
+        }
     }
 }

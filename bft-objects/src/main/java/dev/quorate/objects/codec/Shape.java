@@ -39,6 +39,17 @@ public record Shape(Kind kind, String name, List<String> labels, List<Shape> par
         return new ShapeParser(text).whole();
     }
 
+    /** The shape of a primitive's wrapper class. Any other shape stays as it is. */
+    static String boxed(String shape) {
+        return switch (shape) {
+            case "int" -> "Integer";
+            case "char" -> "Character";
+            case "boolean", "byte", "short", "long", "float", "double" ->
+                Character.toUpperCase(shape.charAt(0)) + shape.substring(1);
+            default -> shape;
+        };
+    }
+
     /** A name with type arguments. */
     public static Shape generic(String name, List<Shape> arguments) {
         return new Shape(Kind.GENERIC, name, List.of(), arguments);
@@ -93,30 +104,40 @@ public record Shape(Kind kind, String name, List<String> labels, List<Shape> par
      * not know. It fails only when it meets a new constant or a new permitted type.
      */
     public boolean extendsResult(Shape earlier) {
-        Shape now = withoutConstants();
-        Shape then = earlier.withoutConstants();
+        return isExtension(withoutConstants(), earlier.withoutConstants());
+    }
+
+    private static boolean isExtension(Shape now, Shape then) {
         if (now.kind != then.kind || !now.name.equals(then.name)) {
             return false;
         } else if (now.kind == Kind.GENERIC && now.parts.size() != then.parts.size()) {
             return false;
         }
+        List<String> names = now.partNames();
+        boolean isInPlace = now.beginsWithPartsOf(then);
         for (int i = 0; i < then.parts.size(); i++) {
             int counterpart =
                     switch (now.kind) {
                         case RECORD -> now.labels.indexOf(then.labels.get(i));
-                        case SEALED -> now.partNames().indexOf(then.parts.get(i).name);
+                        case SEALED -> isInPlace ? i : names.indexOf(then.parts.get(i).name);
                         default -> i;
                     };
             if (counterpart < 0
                     ? now.kind == Kind.RECORD
-                    : !now.parts.get(counterpart).extendsResult(then.parts.get(i))) {
+                    : !isExtension(now.parts.get(counterpart), then.parts.get(i))) {
                 return false;
             }
         }
         return true;
     }
 
-    private List<String> partNames() {
+    /** Two permitted types may have one simple name. Then only their places tell them apart. */
+    boolean beginsWithPartsOf(Shape other) {
+        return other.parts.size() <= parts.size()
+                && partNames().subList(0, other.parts.size()).equals(other.partNames());
+    }
+
+    List<String> partNames() {
         return parts.stream().map(Shape::name).toList();
     }
 

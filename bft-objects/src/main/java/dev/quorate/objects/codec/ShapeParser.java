@@ -15,9 +15,6 @@ final class ShapeParser {
     private int at;
 
     ShapeParser(String text) {
-        if (text.length() > MAX_LENGTH) {
-            throw new UnfitException("a description is longer than " + MAX_LENGTH + " characters");
-        }
         this.text = text;
     }
 
@@ -26,7 +23,11 @@ final class ShapeParser {
         return character > ' ' && "[]<>(){}|,.".indexOf(character) < 0;
     }
 
+    /** Only this text is limited: whatever shape a replica has stored, it must read again. */
     MethodShape method() {
+        if (text.length() > MAX_LENGTH) {
+            throw new UnfitException("a description is longer than " + MAX_LENGTH + " characters");
+        }
         String type = name();
         require(skip("."));
         String method = name();
@@ -73,6 +74,9 @@ final class ShapeParser {
                 parts.add(shape(depth + 1));
             }
         }
+        Names.repeated(labels).ifPresent(label -> {
+            throw new UnfitException("a description names " + label + " twice");
+        });
         return new Shape(kind, name, List.copyOf(labels), List.copyOf(parts));
     }
 

@@ -1,0 +1,114 @@
+package dev.quorate.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.quorate.core.InvocationException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+
+/** Calls that no client of this version makes. */
+class MethodsTest {
+    sealed interface Event {
+        record Paid(long cents) implements Event {}
+    }
+
+    record Note(String text) {}
+
+    interface Journal {
+        void add(Event event) throws IllegalStateException;
+
+        void note(Note note);
+    }
+
+    static final class Quiet implements Journal {
+        @Override
+        public void add(Event event) {}
+
+        @Override
+        public void note(Note note) {}
+    }
+
+    private final LocalClient client = LocalClient.of(ObjectService.of(Journal.class, Quiet::new));
+
+    private String refusal(byte[] operation) {
+        Throwable failure = catchThrowable(client.invoke(operation)::join);
+        assertThat(failure).isInstanceOf(CompletionException.class).hasCauseInstanceOf(InvocationException.class);
+        return failure.getCause().getMessage();
+    }
+
+    /** A call whose only argument is null. */
+    private static byte[] described(String description) {
+        return Signature.write(out -> {
+            out.writeFixed64NoTag(Call.DESCRIBED);
+            out.writeStringNoTag(description);
+            out.writeBoolNoTag(false);
+        });
+    }
+
+    /** Resolving a part takes reflection, so a client must not be able to ask for that again and again. */
+    @Test
+    void aDescriptionThatRepeatsAPartIsRefused() {
+        String paid = String.join(" | ", Collections.nCopies(10_000, "Paid(cents int)"));
+
+        assertThat(refusal(described("Journal.add(Event{" + paid + "})"))).contains("two types named Paid");
+        assertThat(refusal(described("Journal.note(Note(text String, text long))")))
+                .contains("text twice");
+    }
+
+    @Test
+    void aRefusalIsShort() {
+        assertThat(refusal(described("Journal.note(" + "x".repeat(200_000) + ")")))
+                .hasSizeLessThan(3_000);
+        assertThat(refusal(described("Journal.note(" + "x".repeat(300_000) + ")")))
+                .contains("longer than");
+    }
+
+    /** A replica that replays a log compares its results with those of the release that wrote it. */
+    @Test
+    void callsOfTheFirstFormatAreRefusedInItsWords() {
+        byte[] call = Signature.of(Journal.class).get(0).firstFormat(new Object[] {new Event.Paid(1)});
+        String method = "Journal.add(Event{Paid(cents long)}) throws IllegalStateException(message)";
+
+        for (int length : new int[] {0, 3, 9}) {
+            assertThat(refusal(new byte[length]))
+                    .isEqualTo("The replicas have no such method. They have Journal, perhaps in another version than"
+                            + " this client");
+        }
+        assertThat(refusal(Arrays.copyOf(call, call.length - 1))).isEqualTo("these are not the arguments of " + method);
+        assertThat(refusal(Arrays.copyOf(call, call.length + 1)))
+                .isEqualTo("the arguments of " + method + " are written in another way");
+    }
+
+    enum Level {
+        LOW,
+        HIGH
+    }
+
+    interface Pump {
+        void set(Level level);
+    }
+
+    static final class Later {
+        enum Level {
+            LOW
+        }
+
+        interface Pump {
+            void set(Level level);
+        }
+    }
+
+    @Test
+    void theCheckFindsAConstantThatClientsMaySend() {
+        ObjectService first = ObjectService.of(Pump.class, () -> level -> {});
+        ObjectService later = ObjectService.of(Later.Pump.class, () -> level -> {});
+
+        first.requireCompatibleWith(later.description());
+        assertThatThrownBy(() -> later.requireCompatibleWith(first.description()))
+                .hasMessageContaining("Pump.set: parameter 1: Level no longer has the constant HIGH");
+    }
+}
