@@ -63,7 +63,12 @@ public final class Entries<K, V> {
      * @throws InvocationException if it is refused, or the cluster does not answer
      */
     public Watch<K, V> watch(BftClient client, Span<K> span) throws InterruptedException {
-        return watch(client, span, Watch.await(client.watch(range(span))).position());
+        return Watch.await(watchAsync(client, span));
+    }
+
+    /** The same without blocking. */
+    public CompletableFuture<Watch<K, V>> watchAsync(BftClient client, Span<K> span) {
+        return client.watch(range(span)).thenApply(now -> watch(client, span, now.position()));
     }
 
     /** Resumes a watch at its {@link Watch#position}, perhaps in another process. Returns at once. */

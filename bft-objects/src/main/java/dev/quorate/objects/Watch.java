@@ -45,12 +45,37 @@ public final class Watch<K, V> {
      * @throws InvocationException if the watch is refused, or the client is closed
      */
     public Changes<K, V> next(Duration wait) throws InterruptedException {
-        MapChanges told = await(client.watch(range, position, wait));
-        await(values.fetch(
-                client,
-                told.changes().stream()
-                        .flatMap(change -> change.value().stream())
-                        .toList()));
+        return accept(await(ask(wait)));
+    }
+
+    /**
+     * The same without blocking. Let the future end before the next call. Cancelling it ends the wait, but may skip changes: to
+     * go on, resume at the {@link #position} from before this call.
+     */
+    public CompletableFuture<Changes<K, V>> nextAsync(Duration wait) {
+        CompletableFuture<MapChanges> told = ask(wait);
+        return cancelling(told, told.thenApply(this::accept));
+    }
+
+    private CompletableFuture<MapChanges> ask(Duration wait) {
+        CompletableFuture<MapChanges> asked = client.watch(range, position, wait);
+        return cancelling(
+                asked,
+                asked.thenCompose(told -> values.fetch(
+                                client,
+                                told.changes().stream()
+                                        .flatMap(change -> change.value().stream())
+                                        .toList())
+                        .thenApply(declarations -> told)));
+    }
+
+    /** Returns {@code derived}, whose cancellation now reaches its source. */
+    private static <T> CompletableFuture<T> cancelling(CompletableFuture<?> source, CompletableFuture<T> derived) {
+        var unused = derived.whenComplete((result, failure) -> source.cancel(false));
+        return derived;
+    }
+
+    private Changes<K, V> accept(MapChanges told) {
         List<Change<K, V>> changes = told.changes().stream()
                 .map(change -> new Change<>(
                         values.layout().decodeKey(change.key()), change.value().map(values::decode)))

@@ -148,6 +148,9 @@ public final class TwoReplicas implements BftClient {
             watches.add(() -> tell(told, watcher, range, after));
         }
         MapChanges nothing = new MapChanges(List.of(), after, false);
+        if (wait.isZero()) {
+            told.complete(nothing);
+        }
         return told.completeOnTimeout(nothing, TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS);
     }
 
