@@ -56,6 +56,10 @@ final class HostedObject {
         return signatures;
     }
 
+    boolean hasOnlyStoredFields() {
+        return fields.isEmpty() && !stored.isEmpty();
+    }
+
     StateFields fields() {
         return fields;
     }

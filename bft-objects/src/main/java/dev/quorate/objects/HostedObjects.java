@@ -166,7 +166,10 @@ final class HostedObjects {
             views.put(MAP_IN_USE, out -> {});
         }
         for (HostedObject object : objects.values()) {
-            views.put(object.name(), object.freeze());
+            // Adding such an object to a service of an earlier release must not change the digests of its checkpoints.
+            if (isMapInUse || !object.hasOnlyStoredFields()) {
+                views.put(object.name(), object.freeze());
+            }
         }
         return out -> {
             out.writeLong(changed);

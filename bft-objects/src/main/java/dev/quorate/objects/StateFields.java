@@ -57,6 +57,10 @@ final class StateFields {
         }
     }
 
+    boolean isEmpty() {
+        return fields.isEmpty();
+    }
+
     private void add(StateField field, Object example, Object other) {
         if (example == other) {
             throw new UnfitException(

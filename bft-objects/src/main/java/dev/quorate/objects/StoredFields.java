@@ -32,6 +32,10 @@ final class StoredFields {
         }
     }
 
+    boolean isEmpty() {
+        return fields.isEmpty();
+    }
+
     static boolean isStored(Field field) {
         return StoredCollection.class.isAssignableFrom(field.getType());
     }
