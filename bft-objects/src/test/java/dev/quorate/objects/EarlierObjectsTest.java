@@ -7,6 +7,7 @@ import dev.quorate.core.Epoch;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.SharedMap;
+import dev.quorate.objects.tools.SharedMap.Versioned;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.WorkItem;
 import dev.quorate.objects.tools.WorkQueue;
@@ -57,6 +58,29 @@ class EarlierObjectsTest {
                 assertThat(replica.status().rejoining()).isEmpty();
                 assertThat(replica.cluster().epoch()).isEqualTo(Epoch.FIRST);
             });
+        }
+    }
+
+    /**
+     * This sample's checkpoint has a null key, which that release could not restore. Its log has a put that failed on that key and
+     * used up version 3, a put with version 4, and a replacement of that version.
+     */
+    @Test
+    void aStoreWithANullKeyOpens() throws Exception {
+        unpack("58424897-null-key");
+        try (TestCluster cluster =
+                TestCluster.of(Toolbox::service).folder(directory).open()) {
+            Toolbox tools = Toolbox.of(cluster.client(0), "reader");
+            for (int start = 0; start < 2; start++) {
+                assertThat(tools.map("cache", String.class).get("null")).contains(new Versioned<>("x", 2));
+                assertThat(tools.map("settings", String.class).get("size")).contains(new Versioned<>("small", 5));
+                assertThat(tools.counters().get("invoices")).isEqualTo(12);
+                assertThat(tools.queue("jobs", Job.class).size()).isEqualTo(1);
+                if (start == 0) {
+                    cluster.killAll();
+                    cluster.startAll();
+                }
+            }
         }
     }
 

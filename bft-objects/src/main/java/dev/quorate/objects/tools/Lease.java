@@ -1,9 +1,12 @@
 package dev.quorate.objects.tools;
 
 import dev.quorate.core.InvocationException;
-import dev.quorate.objects.tools.Leases.Turn;
+import dev.quorate.objects.tools.ToolboxCalls.Fate;
+import dev.quorate.objects.tools.ToolboxCalls.Turn;
+import dev.quorate.objects.tools.ToolboxCalls.Value;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Something that this client holds for a while: a lock, a permit, an item of a queue. Thread-safe.
@@ -19,8 +22,8 @@ import java.util.UUID;
  * }</pre>
  */
 public final class Lease implements AutoCloseable {
-    private final Toolbox tools;
-    private final String pool;
+    private final Caller caller;
+    private final ObjectId id;
     private final UUID ticket;
     private final Turn turn;
     private final Duration duration;
@@ -29,9 +32,9 @@ public final class Lease implements AutoCloseable {
 
     private volatile boolean isOver;
 
-    Lease(Toolbox tools, String pool, UUID ticket, Turn turn, Duration duration, long asked) {
-        this.tools = tools;
-        this.pool = pool;
+    Lease(Caller caller, ObjectId id, UUID ticket, Turn turn, Duration duration, long asked) {
+        this.caller = caller;
+        this.id = id;
         this.ticket = ticket;
         this.turn = turn;
         this.duration = duration;
@@ -43,24 +46,37 @@ public final class Lease implements AutoCloseable {
         return turn.fencing();
     }
 
-    byte[] item() {
-        return turn.item();
+    Value item() {
+        return turn.item().orElseThrow();
     }
 
-    /** Whether this client still holds the lease, by this machine's clock. */
+    UUID ticket() {
+        return ticket;
+    }
+
+    /**
+     * Whether this client still holds the lease, by this machine's monotonic clock. The replicas keep it for longer, so that a faulty
+     * primary cannot give it to another client meanwhile.
+     */
     public boolean isHeld() {
-        return !isOver && end - tools.waiter().nanoTime() > 0;
+        return !isOver && caller.waiter().now() < end;
     }
 
     /**
      * Renews the lease for its original duration, counted from now. Returns false if it has run out: somebody else may
      * have it.
      *
-     * @throws InvocationException if the cluster does not answer; {@link #isHeld} still tells whether the lease is held
+     * @throws InvocationException if the cluster does not answer, or this client has lost its permission; {@link #isHeld} still
+     *     tells whether the lease is held
      */
     public boolean renew() {
-        long asked = tools.waiter().nanoTime();
-        return !isOver && renewed(asked, tools.leases().renew(pool, ticket, duration));
+        return !isOver && Caller.join(sendRenewal());
+    }
+
+    private CompletableFuture<Boolean> sendRenewal() {
+        long asked = caller.waiter().now();
+        return caller.send(calls -> calls.renew(id, ticket, duration, caller.margin()))
+                .thenApply(isRenewed -> renewed(asked, isRenewed));
     }
 
     private boolean renewed(long asked, boolean isRenewed) {
@@ -78,13 +94,9 @@ public final class Lease implements AutoCloseable {
      * {@link #isHeld} before each step that only a holder may do.
      */
     public Lease keep() {
-        tools.waiter().later(duration.toNanos() / 3, () -> {
+        caller.waiter().later(duration.toNanos() / 3, () -> {
             if (isHeld()) {
-                long asked = tools.waiter().nanoTime();
-                var unused = tools.renewals()
-                        .renew(pool, ticket, duration)
-                        .thenAccept(isRenewed -> renewed(asked, isRenewed))
-                        .whenComplete((done, failure) -> keep());
+                var unused = sendRenewal().whenComplete((done, failure) -> keep());
             }
         });
         return this;
@@ -96,7 +108,7 @@ public final class Lease implements AutoCloseable {
         if (!isOver) {
             isOver = true;
             try {
-                tools.leases().release(pool, ticket, false);
+                caller.call(calls -> calls.release(id, ticket, Fate.RETURNED));
             } catch (InvocationException e) {
                 // It runs out.
             }
@@ -106,11 +118,11 @@ public final class Lease implements AutoCloseable {
     /** Removes an item for good; false if the lease had run out, so that somebody else may get it. */
     boolean done() {
         isOver = true;
-        return tools.leases().release(pool, ticket, true);
+        return caller.call(calls -> calls.release(id, ticket, Fate.DONE));
     }
 
     @Override
     public String toString() {
-        return pool + " with fencing number " + fencing() + (isHeld() ? "" : ", not held any more");
+        return id + " with fencing number " + fencing() + (isHeld() ? "" : ", not held any more");
     }
 }

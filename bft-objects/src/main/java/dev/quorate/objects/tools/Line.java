@@ -1,67 +1,138 @@
 package dev.quorate.objects.tools;
 
 import dev.quorate.core.InvocationException;
-import dev.quorate.objects.tools.Leases.Turn;
-import dev.quorate.objects.tools.Leases.Wish;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.objects.Entries;
+import dev.quorate.objects.Span;
+import dev.quorate.objects.tools.Refusal.Why;
+import dev.quorate.objects.tools.ToolboxCalls.Fate;
+import dev.quorate.objects.tools.ToolboxCalls.Turn;
+import dev.quorate.objects.tools.ToolboxCalls.Use;
+import dev.quorate.objects.tools.ToolboxCalls.Wish;
+import dev.quorate.objects.tools.ToolboxState.Ticket;
+import dev.quorate.objects.tools.ToolboxState.TicketKey;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
-/** Waits in line for leases of one pool. Only joining the line and taking the lease change anything; in between it reads its place. */
-record Line(Toolbox tools, String pool, Leases.Rule rule, int count) {
-    /** The longest pause of the next in line. Those behind wait as many times as long, up to that of {@link Waiter}. */
-    private static final long PAUSE_NANOS = 50_000_000;
+/** One request for a lease, at its client: joins the line, watches its ticket, and takes the lease or leaves. For one thread. */
+final class Line {
+    private static final Entries<TicketKey, Ticket> TICKETS =
+            Entries.ofMap(ToolboxCalls.class, "tickets", TicketKey.class, Ticket.class);
 
-    /** A lease, or empty if this client's turn did not come within {@code wait}. */
-    Optional<Lease> await(Duration lease, Duration wait) throws InterruptedException {
-        Wish wish = new Wish(rule, count, tools.owner(), lease);
-        UUID ticket = UUID.randomUUID();
-        Waiter waiter = tools.waiter();
-        long start = waiter.nanoTime();
+    /** How often a place in line is renewed. It lasts twice as long. */
+    private static final Duration RENEWAL = Duration.ofMinutes(3);
+    /** Shorter, because a party that is gone counts for as long as it has its place. */
+    private static final Duration BARRIER_RENEWAL = Duration.ofSeconds(30);
+    /** How long after the end of a wait the last answer may arrive. */
+    static final long GRACE = Duration.ofMillis(250).toNanos();
+
+    private static final int MAX_SWEEPS = 200;
+
+    private final Caller caller;
+    private final Waiter waiter;
+    private final Use use;
+    private final Optional<Typed<?>> typed;
+    private final Duration lease;
+    private final UUID ticket = UUID.randomUUID();
+    /** The latest call, while the replicas may have this ticket. Otherwise null. */
+    private CompletableFuture<Turn> asking;
+    /** Null unless it has had to wait. */
+    private Vigil<TicketKey, Ticket> vigil;
+
+    Line(Caller caller, Use use, Optional<Typed<?>> typed, Duration lease) {
+        this.caller = caller;
+        this.waiter = caller.waiter();
+        this.use = use;
+        this.typed = typed;
+        this.lease = lease;
+    }
+
+    /** A lease, or empty if this client's turn did not come within {@code wait}. Without a wait, it still awaits one answer. */
+    Optional<Lease> await(Duration wait) throws InterruptedException {
         long deadline = waiter.deadline(wait);
-        boolean isHeld = false;
+        long giveUp = Waiter.nanos(wait) == 0 ? Waiter.NEVER : deadline + GRACE;
         try {
             while (true) {
-                long asked = waiter.nanoTime();
-                Turn turn = waiter.untilKnown(() -> tools.leases().ask(pool, ticket, wish), deadline);
-                isHeld = turn.isHeld();
-                if (isHeld) {
-                    return Optional.of(new Lease(tools, pool, ticket, turn, lease, asked));
-                } else if (deadline - waiter.nanoTime() <= 0) {
-                    return Optional.empty();
+                try {
+                    return await(deadline, giveUp);
+                } catch (InvocationException e) {
+                    if (e.reason() == Reason.RESULT_TOO_LARGE && typed.isPresent()) {
+                        WorkQueue.reject(caller, use.id(), ticket, e);
+                    } else if (!Caller.isPassing(e) || Waiter.nanos(wait) == 0) {
+                        throw e;
+                    } else {
+                        waiter.pauseUntil(Math.min(deadline, waiter.deadline(Feed.RETRY)));
+                    }
+                    if (waiter.now() >= deadline) {
+                        return Optional.empty();
+                    }
                 }
-                watch(ticket, turn, start, deadline);
             }
         } finally {
-            if (!isHeld) {
-                leave(ticket);
-            }
+            leave();
         }
     }
 
-    /** Returns when it is time to ask again, or to give up. */
-    private void watch(UUID ticket, Turn turn, long start, long deadline) throws InterruptedException {
-        Waiter waiter = tools.waiter();
-        long again = waiter.deadline(turn.again());
-        long end = again - deadline < 0 ? again : deadline;
-        int place = turn.place();
-        while (end - waiter.nanoTime() > 0) {
-            long longest = Math.min(PAUSE_NANOS * (place + 1L), Waiter.LONGEST_PAUSE_NANOS);
-            waiter.pauseAfter(waiter.nanoTime() - start, longest, end);
-            int now = waiter.untilKnown(() -> tools.leases().place(pool, ticket), deadline);
-            if (now < 0 || (now == 0 && place > 0)) {
-                return; // The next in line has to know when the leases before it end.
+    private Optional<Lease> await(long deadline, long giveUp) throws InterruptedException {
+        long renewal = (use.id().kind() == ObjectId.Kind.BARRIER ? BARRIER_RENEWAL : RENEWAL).toNanos();
+        while (true) {
+            long asked = waiter.now();
+            Duration place = Duration.ofNanos(Math.max(0, Math.min(2 * renewal, deadline - asked)));
+            asking = ask(new Wish(caller.owner(), lease, place, caller.margin()), MAX_SWEEPS);
+            if (!waiter.await(asking, giveUp)) {
+                return Optional.empty();
             }
-            place = now;
+            Turn turn = Caller.join(asking);
+            if (turn.fencing() > 0) {
+                asking = null;
+                return Optional.of(new Lease(caller, use.id(), ticket, turn, lease, asked));
+            } else if (place.isZero()) {
+                asking = null;
+                return Optional.empty();
+            }
+            vigil(turn).await(turn.line(), turn.now(), turn.place(), Math.min(deadline, asked + renewal));
         }
     }
 
-    /** Others need not wait for this request any more. */
-    private void leave(UUID ticket) {
-        try {
-            tools.leases().release(pool, ticket, false);
-        } catch (InvocationException e) {
-            // Its place is lost in a while, and a lease that it may have runs out.
+    /** Leases that have run out may be what is in the way, and a refused call cannot end them. */
+    private CompletableFuture<Turn> ask(Wish wish, int sweeps) {
+        CompletableFuture<Turn> answer =
+                typed.map(type -> type.send(checked -> ask(checked, wish))).orElseGet(() -> ask(use, wish));
+        return answer.exceptionallyCompose(failure -> {
+            boolean mayPass = Caller.refusal(failure, Why.QUOTA).isPresent()
+                    || Caller.refusal(failure, Why.COUNT).isPresent();
+            return mayPass && sweeps > 0
+                    ? caller.send(ToolboxCalls.Later::sweep).thenCompose(hasMore -> ask(wish, hasMore ? sweeps - 1 : 0))
+                    : CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private CompletableFuture<Turn> ask(Use checked, Wish wish) {
+        return caller.send(calls -> calls.ask(checked, ticket, wish));
+    }
+
+    private Vigil<TicketKey, Ticket> vigil(Turn turn) {
+        if (vigil == null) {
+            vigil = new Vigil<>(
+                    caller,
+                    use.id(),
+                    TICKETS,
+                    Span.key(new TicketKey(use.id(), turn.client(), ticket)),
+                    change -> change.value().map(Ticket::isHeld).orElse(true));
+        }
+        return vigil;
+    }
+
+    /** Does not wait. If the release is lost, the place or the lease runs out. */
+    private void leave() {
+        if (vigil != null) {
+            vigil.close();
+        }
+        if (asking != null) {
+            var unused = asking.handle((turn, failure) -> ticket)
+                    .thenCompose(same -> caller.send(calls -> calls.release(use.id(), ticket, Fate.RETURNED)));
         }
     }
 }

@@ -1,8 +1,16 @@
 package dev.quorate.objects.tools;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.objects.Entries;
+import dev.quorate.objects.tools.ToolboxCalls.Holders;
+import dev.quorate.objects.tools.ToolboxCalls.Use;
+import dev.quorate.objects.tools.ToolboxState.Slot;
+import dev.quorate.objects.tools.ToolboxState.TicketKey;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
@@ -21,36 +29,98 @@ import java.util.function.Predicate;
  * }</pre>
  */
 public final class Permits {
-    private final Line line;
+    private static final Entries<Slot, TicketKey> HOLDERS =
+            Entries.ofMap(ToolboxCalls.class, "holders", Slot.class, TicketKey.class);
 
-    Permits(Line line) {
-        this.line = line;
+    private final Caller caller;
+    private final Use use;
+
+    /**
+     * One who holds a permit.
+     *
+     * @param client who it is: the replicas have authenticated that
+     * @param name what it calls itself in {@link Toolbox#of}. Any client can choose any name
+     */
+    public record Holder(ClientId client, String name, long fencing) {}
+
+    Permits(Caller caller, Use use) {
+        this.caller = caller;
+        this.use = use;
     }
 
     /**
      * Waits until a permit is free, and acquires it.
      *
-     * @param lease how long to hold it, unless it is renewed or given back: up to a day. The shorter, the sooner others
-     *     get it if this process ends
+     * @param lease how long to hold it, unless it is renewed or given back: up to a day. If this process ends, others get it after
+     *     that time and a margin for clock skew: twice {@code maxClockSkewMillis} in PBFT, three times in MinBFT
+     * @throws IllegalArgumentException if the semaphore is in use with another number of permits
      */
     public Lease acquire(Duration lease) throws InterruptedException {
-        return line.await(lease, Toolbox.FOREVER).orElseThrow();
-    }
-
-    /** The same, but waits for {@code wait} at most; empty if none was free. */
-    public Optional<Lease> tryAcquire(Duration lease, Duration wait) throws InterruptedException {
-        return line.await(lease, wait);
-    }
-
-    /** The names of the current holders, in order of arrival: see {@link Toolbox#of}. */
-    public List<String> holders() {
-        return line.tools().leases().holders(line.pool());
+        return tryAcquire(lease, Toolbox.FOREVER).orElseThrow();
     }
 
     /**
-     * Waits until the holders satisfy {@code condition}, and returns them; empty if they did not within {@code wait}.
+     * The same, but waits for {@code wait} at most, and a quarter of a second for the last answer. Empty if no permit was free, or
+     * the cluster did not answer in that time. With a wait of zero it asks once, and awaits the answer as any call does.
+     */
+    public Optional<Lease> tryAcquire(Duration lease, Duration wait) throws InterruptedException {
+        return new Line(caller, use, Optional.empty(), lease).await(wait);
+    }
+
+    /** The names of the current holders, in order of arrival. Clients choose these: to trust a holder, use {@link #heldBy}. */
+    public List<String> holders() {
+        return names(heldBy());
+    }
+
+    /** The current holders, in order of arrival. More than 500 take several calls. */
+    public List<Holder> heldBy() {
+        return caller.call(this::allHolders).holders();
+    }
+
+    private CompletableFuture<Holders> allHolders(ToolboxCalls.Later calls) {
+        return holdersAfter(calls, 0, new ArrayList<>());
+    }
+
+    private CompletableFuture<Holders> holdersAfter(ToolboxCalls.Later calls, long after, List<Holder> all) {
+        return calls.holders(use.id(), after).thenCompose(page -> {
+            all.addAll(page.holders());
+            return page.next() > 0
+                    ? holdersAfter(calls, page.next(), all)
+                    : CompletableFuture.completedFuture(new Holders(List.copyOf(all), 0, page.line(), page.now()));
+        });
+    }
+
+    /**
+     * Waits until the holders' names satisfy {@code condition}, and returns them; empty if they did not within {@code wait}.
      */
     public Optional<List<String>> await(Predicate<List<String>> condition, Duration wait) throws InterruptedException {
-        return line.tools().waiter().poll(() -> Optional.of(holders()).filter(condition), wait);
+        return awaitHeldBy(holders -> condition.test(names(holders)), wait).map(Permits::names);
+    }
+
+    /** The same for the {@linkplain #heldBy holders themselves}. */
+    public Optional<List<Holder>> awaitHeldBy(Predicate<List<Holder>> condition, Duration wait)
+            throws InterruptedException {
+        long deadline = caller.waiter().deadline(wait);
+        try (var vigil = new Vigil<>(caller, use.id(), HOLDERS, Slot.after(use.id(), 0), change -> true)) {
+            while (true) {
+                Holders all = caller.untilKnown(this::allHolders, deadline);
+                if (condition.test(all.holders())) {
+                    return Optional.of(all.holders());
+                }
+                vigil.await(all.line(), all.now(), 0, deadline);
+                if (caller.waiter().now() >= deadline) {
+                    return Optional.empty();
+                }
+            }
+        }
+    }
+
+    private static List<String> names(List<Holder> holders) {
+        return holders.stream().map(Holder::name).toList();
+    }
+
+    /** Who may use these permits. */
+    public Ownership ownership() {
+        return new Ownership(caller, use);
     }
 }

@@ -1,7 +1,16 @@
 package dev.quorate.objects.tools;
 
+import dev.quorate.objects.Entries;
+import dev.quorate.objects.Span;
+import dev.quorate.objects.Watch.Change;
+import dev.quorate.objects.Watch.Changes;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.tools.ToolboxCalls.Keys;
+import dev.quorate.objects.tools.ToolboxCalls.Value;
+import dev.quorate.objects.tools.ToolboxState.Content;
+import dev.quorate.objects.tools.ToolboxState.EntryKey;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,17 +30,23 @@ import java.util.function.Function;
  * }
  * }</pre>
  *
+ * <p>A key of more than 1024 bytes is stored, listed and reported in a short form, which ends with its digest. Both forms name the
+ * same entry.
+ *
  * @param <V> a record, or another type that can be written
  */
 public final class SharedMap<V> {
-    private final Toolbox tools;
-    private final String name;
-    private final Codec<V> codec;
+    private static final Entries<EntryKey, Content> ENTRIES =
+            Entries.ofMap(ToolboxCalls.class, "entries", EntryKey.class, Content.class);
 
-    SharedMap(Toolbox tools, String name, Codec<V> codec) {
-        this.tools = tools;
-        this.name = name;
-        this.codec = codec;
+    private final Caller caller;
+    private final String name;
+    private final Typed<V> type;
+
+    SharedMap(Caller caller, ObjectId id, Codec<V> codec) {
+        this.caller = caller;
+        this.name = id.name();
+        this.type = new Typed<>(id, codec);
     }
 
     /**
@@ -41,21 +56,32 @@ public final class SharedMap<V> {
      */
     public record Versioned<V>(V value, long version) {}
 
-    /** The value of a key; empty if there is none. */
+    /**
+     * The value of a key; empty if there is none.
+     *
+     * @throws IllegalArgumentException if it was written with a type that this client cannot read
+     */
     public Optional<Versioned<V>> get(String key) {
-        return tools.maps()
-                .get(name, key)
-                .map(content -> new Versioned<>(codec.decode(content.value()), content.version()));
+        return caller.call(calls -> calls.get(name, stored(key))).map(this::decode);
     }
 
-    /** Sets a value, and returns its version. */
+    /**
+     * Sets a value, and returns its version.
+     *
+     * @throws IllegalArgumentException if the map has a type that this client cannot read
+     */
     public long put(String key, V value) {
-        return tools.maps().put(name, key, codec.encode(value));
+        return put(key, value, Optional.empty());
     }
 
     /** Sets a value if the key still has this version (0 means absent). Returns false if the version differs. */
     public boolean replace(String key, long version, V value) {
-        return tools.maps().replace(name, key, version, Optional.of(codec.encode(value)));
+        return put(key, value, Optional.of(version)) > 0;
+    }
+
+    private long put(String key, V value, Optional<Long> version) {
+        byte[] bytes = type.encode(value);
+        return Caller.join(type.send(use -> caller.send(calls -> calls.put(use, stored(key), bytes, version))));
     }
 
     /**
@@ -75,32 +101,121 @@ public final class SharedMap<V> {
 
     /** Removes a value; false if there was none. */
     public boolean remove(String key) {
-        return tools.maps().remove(name, key);
+        return caller.call(calls -> calls.remove(name, stored(key)));
     }
 
-    /** Up to {@code limit} keys that come after {@code after}, in their order. Begin with an empty string. */
+    /** The first {@code limit} keys, in their order. Continue with {@link #keys(String, int)} and the last of them. */
+    public List<String> keys(int limit) {
+        return keys(Optional.empty(), limit);
+    }
+
+    /**
+     * Up to {@code limit} keys that come after {@code after}, in their order. More than 500 take several calls. The empty key comes
+     * after none, so only {@link #keys(int)} lists it.
+     */
     public List<String> keys(String after, int limit) {
-        return tools.maps().keys(name, after, limit);
+        Arguments.requireLocally(after, "the key");
+        return keys(Optional.of(stored(after)), limit);
+    }
+
+    private List<String> keys(Optional<String> after, int limit) {
+        List<String> all = new ArrayList<>();
+        for (boolean hasMore = true; hasMore && all.size() < limit; ) {
+            Optional<String> last = all.isEmpty() ? after : Optional.of(all.get(all.size() - 1));
+            int left = limit - all.size();
+            Keys page = caller.call(calls -> calls.keys(name, last, left));
+            all.addAll(page.keys());
+            hasMore = page.hasMore();
+        }
+        return List.copyOf(all);
     }
 
     /**
      * Waits until a key has a version other than {@code seen}, at most for {@code wait}. Returns what it has then.
-     * Changes that follow each other quickly may be seen as one.
+     * Changes that follow each other quickly may be seen as one: {@link #watch} reports each.
      *
      * @param seen the version that the caller knows; 0 for none
      */
     public Optional<Versioned<V>> awaitChange(String key, long seen, Duration wait) throws InterruptedException {
-        return tools.waiter()
-                .poll(
-                        () -> {
-                            Optional<Versioned<V>> now = get(key);
-                            return Optional.of(now).filter(known -> version(known) != seen);
-                        },
-                        wait)
-                .orElseGet(() -> get(key));
+        long deadline = caller.waiter().deadline(wait);
+        try (var feed = new Feed<>(caller, ENTRIES, span(only(key)))) {
+            feed.next(deadline);
+            Optional<Versioned<V>> known = read(key, deadline);
+            while (known.map(Versioned::version).orElse(0L) == seen) {
+                Optional<Changes<EntryKey, Content>> told = feed.next(deadline);
+                if (told.isEmpty()) {
+                    break;
+                } else if (told.get().hasGap() || !told.get().changes().isEmpty()) {
+                    known = latest(told.get()).filter(value -> value.version() >= seen);
+                    known = known.isPresent() ? known : read(key, deadline);
+                }
+            }
+            return known;
+        }
     }
 
-    private static long version(Optional<? extends Versioned<?>> value) {
-        return value.isPresent() ? value.get().version() : 0;
+    private Optional<Versioned<V>> read(String key, long deadline) throws InterruptedException {
+        return caller.untilKnown(calls -> calls.get(name, stored(key)), deadline)
+                .map(this::decode);
+    }
+
+    /** The value that the last change has set, if the watch has brought it. */
+    private Optional<Versioned<V>> latest(Changes<EntryKey, Content> told) {
+        return told.changes().stream()
+                .reduce((earlier, later) -> later)
+                .flatMap(Change::value)
+                .flatMap(this::watched);
+    }
+
+    /** Begins to watch a key: see {@link #watch(Span)}. */
+    public MapWatch<V> watch(String key) throws InterruptedException {
+        return watch(only(key));
+    }
+
+    /**
+     * Begins to watch keys, such as {@code Span.startingWith("shop/")}. The watch reports every change that is made after this method
+     * has returned, or says that it has missed some. So first watch, and then read what is there. Needs {@link Permission#READ}.
+     */
+    public MapWatch<V> watch(Span<String> keys) throws InterruptedException {
+        return new MapWatch<>(ENTRIES.watch(caller.client(), span(keys)), this::watched);
+    }
+
+    private static Span<String> only(String key) {
+        Arguments.requireLocally(key, "the key");
+        return Span.key(key);
+    }
+
+    private Span<EntryKey> span(Span<String> keys) {
+        Arguments.requireLocally(name, "the name");
+        Span<EntryKey> all = EntryKey.from(name, "");
+        return new Span<>(
+                keys.from().map(key -> new EntryKey(name, stored(key))).or(all::from),
+                keys.includesFrom() || keys.from().isEmpty(),
+                keys.to().map(key -> new EntryKey(name, stored(key))).or(all::to),
+                keys.includesTo());
+    }
+
+    /** Empty if the value is not there in full, or cannot be read. */
+    private Optional<Versioned<V>> watched(Content content) {
+        try {
+            return Optional.of(content)
+                    .filter(ValueTable::isWhole)
+                    .map(whole -> decode(new Value(whole.type(), whole.firstPart(), whole.version())));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Who may use this map. */
+    public Ownership ownership() {
+        return new Ownership(caller, type.use());
+    }
+
+    private Versioned<V> decode(Value value) {
+        return new Versioned<>(type.decode(value), value.version());
+    }
+
+    private static String stored(String key) {
+        return key == null ? null : Arguments.shorten(key, Arguments.MAX_KEY_BYTES);
     }
 }

@@ -1,13 +1,19 @@
 package dev.quorate.objects.tools;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.objects.ObjectClient;
+import dev.quorate.core.InvocationException;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.codec.Codecs;
-import dev.quorate.objects.tools.Leases.Rule;
+import dev.quorate.objects.tools.ObjectId.Kind;
+import dev.quorate.objects.tools.ToolboxCalls.Use;
+import dev.quorate.objects.tools.legacy.CounterBook;
+import dev.quorate.objects.tools.legacy.LeaseBook;
+import dev.quorate.objects.tools.legacy.Leases;
+import dev.quorate.objects.tools.legacy.MapBook;
+import dev.quorate.objects.tools.legacy.Maps;
 import java.time.Duration;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Ready-made replicated objects, by their names; each is there as soon as somebody uses it. The replicas run {@link #service}, and
@@ -23,44 +29,43 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>A call that waits blocks its thread, and polls the cluster at growing intervals. With {@code fastReads} in the
- * configuration these polls are not ordered. Thread-safe.
+ * <p>An object ceases to exist when it is empty and nobody holds or awaits it, unless it is {@linkplain Ownership#restrict
+ * restricted}. Its count and type are fixed for as long as it exists. A call that waits blocks its thread, and watches the replicas
+ * without ordering anything. Thread-safe.
+ *
+ * <p>A wrong argument, count or type is an {@link IllegalArgumentException}. A missing permission or a full quota is an {@link
+ * InvocationException} with the reason {@code REFUSED}. Neither changes anything.
  */
 public final class Toolbox {
     static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
-    private final String owner;
-    private final Waiter waiter;
-    private final Leases leases;
-    private final Renewals renewals;
-    private final Maps maps;
-    private final Counters counters;
-
-    /** A method of {@link Leases} that does not wait. */
-    interface Renewals {
-        CompletableFuture<Boolean> renew(String pool, UUID ticket, Duration lease);
-    }
+    private final Caller caller;
 
     Toolbox(BftClient client, String owner, Waiter waiter) {
-        this.owner = owner;
-        this.waiter = waiter;
-        this.leases = ObjectClient.of(Leases.class, client);
-        this.renewals = ObjectClient.of(Leases.class, Renewals.class, client);
-        this.maps = ObjectClient.of(Maps.class, client);
-        this.counters = ObjectClient.of(Counters.class, client);
+        this.caller = new Caller(client, owner, waiter);
     }
 
-    /** What the replicas run. Add objects of your own with {@link ObjectService#and}. */
+    /**
+     * What the replicas run, with {@link ToolboxRules#forExistingCluster}: all clients share all names. Add objects of your own with
+     * {@link ObjectService#and}.
+     */
     public static ObjectService service() {
-        return ObjectService.of(Leases.class, LeaseBook::new)
-                .and(Maps.class, MapBook::new)
-                .and(Counters.class, CounterBook::new);
+        return service(ToolboxRules.forExistingCluster());
+    }
+
+    /** The same with administrators, reserved names and quotas of your own. */
+    public static ObjectService service(ToolboxRules rules) {
+        Move move = new Move(Objects.requireNonNull(rules, "rules"));
+        return ObjectService.of(ToolboxCalls.class, move::newBook)
+                .and(Leases.class, agreed -> new LeaseBook(agreed, move))
+                .and(Maps.class, () -> new MapBook(move))
+                .and(dev.quorate.objects.tools.legacy.Counters.class, () -> new CounterBook(move));
     }
 
     /**
      * The toolbox of a client. The toolbox never closes the client.
      *
-     * @param owner the name under which others see this client
+     * @param owner the name under which others see this client. It proves nothing: see {@link Permits#heldBy}
      */
     public static Toolbox of(BftClient client, String owner) {
         return new Toolbox(client, owner, Waiter.SYSTEM);
@@ -74,9 +79,9 @@ public final class Toolbox {
         return semaphore(name, 1);
     }
 
-    /** A semaphore, which up to {@code permits} clients hold at a time. All clients have to pass the same number. */
+    /** A semaphore, which up to {@code permits} clients hold at a time. A client that passes another number is refused. */
     public Permits semaphore(String name, int permits) {
-        return new Permits(line("permits:" + name, Rule.PERMITS, permits));
+        return new Permits(caller, use(Kind.SEMAPHORE, name, permits));
     }
 
     /**
@@ -84,22 +89,25 @@ public final class Toolbox {
      * runs out.
      */
     public Permits group(String name) {
-        return new Permits(line("group:" + name, Rule.PERMITS, Integer.MAX_VALUE));
+        return new Permits(caller, use(Kind.GROUP, name, 1));
     }
 
     /**
      * A barrier: waits until {@code parties} clients wait here, this one included. The next ones form the next round.
      *
+     * @param parties at most 1000
      * @return false if they were not there within {@code wait}
      */
     public boolean meet(String name, int parties, Duration wait) throws InterruptedException {
-        return line("barrier:" + name, Rule.TOGETHER, parties)
-                .await(Duration.ofMinutes(10), wait)
-                .map(lease -> {
-                    lease.close();
-                    return true;
-                })
-                .orElse(false);
+        Optional<Lease> met =
+                new Line(caller, use(Kind.BARRIER, name, parties), Optional.empty(), Duration.ofSeconds(1)).await(wait);
+        met.ifPresent(Lease::close);
+        return met.isPresent();
+    }
+
+    /** Who may {@link #meet} at a barrier. */
+    public Ownership barrierOwnership(String name, int parties) {
+        return new Ownership(caller, use(Kind.BARRIER, name, parties));
     }
 
     /**
@@ -108,40 +116,52 @@ public final class Toolbox {
      * @param type of its items: a record, say
      */
     public <T> WorkQueue<T> queue(String name, Class<T> type) {
-        return new WorkQueue<>(line("queue:" + name, Rule.ITEMS, 1), Codecs.of(type));
+        return new WorkQueue<>(caller, ObjectId.of(Kind.QUEUE, String.valueOf(name)), Codecs.of(type));
     }
 
     /** A map from strings to values of one type. */
     public <V> SharedMap<V> map(String name, Class<V> type) {
-        return new SharedMap<>(this, name, Codecs.of(type));
+        return new SharedMap<>(caller, ObjectId.of(Kind.MAP, name), Codecs.of(type));
     }
 
     /** All counters. */
     public Counters counters() {
-        return counters;
+        return new SharedCounters(caller);
     }
 
-    private Line line(String pool, Rule rule, int count) {
-        return new Line(this, pool, rule, count);
+    /** Who may use a counter. */
+    public Ownership counterOwnership(String name) {
+        return new Ownership(caller, new Use(ObjectId.of(Kind.COUNTER, name), 1, "", ""));
     }
 
-    String owner() {
-        return owner;
+    /** How much of its quota this client has used. */
+    public Quota usage() {
+        return caller.call(ToolboxCalls.Later::usage);
     }
 
-    Waiter waiter() {
-        return waiter;
+    /** Programs may rely on null as the name of an object with leases: it stands for "null". */
+    private static Use use(Kind kind, String name, int count) {
+        return new Use(ObjectId.of(kind, String.valueOf(name)), count, "", "");
     }
 
-    Leases leases() {
-        return leases;
-    }
+    private record SharedCounters(Caller caller) implements Counters {
+        @Override
+        public long add(String name, long amount) {
+            return caller.call(calls -> calls.add(stored(name), amount));
+        }
 
-    Renewals renewals() {
-        return renewals;
-    }
+        @Override
+        public long get(String name) {
+            return caller.call(calls -> calls.count(stored(name)));
+        }
 
-    Maps maps() {
-        return maps;
+        @Override
+        public boolean compareAndSet(String name, long expected, long value) {
+            return caller.call(calls -> calls.compareAndSet(stored(name), expected, value));
+        }
+
+        private static String stored(String name) {
+            return ObjectId.of(Kind.COUNTER, name).name();
+        }
     }
 }

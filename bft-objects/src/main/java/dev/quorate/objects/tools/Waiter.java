@@ -1,28 +1,34 @@
 package dev.quorate.objects.tools;
 
-import dev.quorate.core.InvocationException;
-import dev.quorate.core.InvocationException.Reason;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeoutException;
 
-/**
- * How a client waits for something in the cluster: it asks ever more rarely, so that it learns of it at most a quarter later than it
- * happened, and a long wait costs next to nothing. Tests have one that does not take its time.
- */
+/** A client's clock, and its way to wait. Tests have one that takes no real time. */
 interface Waiter {
     /** That of the machine. */
     Waiter SYSTEM = new Waiter() {
+        private final long start = System.nanoTime();
+
         @Override
-        public long nanoTime() {
-            return System.nanoTime();
+        public long now() {
+            return System.nanoTime() - start;
         }
 
         @Override
-        public void pause(long nanos) throws InterruptedException {
-            TimeUnit.NANOSECONDS.sleep(nanos);
+        public boolean await(CompletableFuture<?> future, long deadline) throws InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            try {
+                future.get(deadline - now(), TimeUnit.NANOSECONDS);
+                return true;
+            } catch (ExecutionException | CancellationException | TimeoutException e) {
+                return future.isDone();
+            }
         }
 
         @Override
@@ -31,54 +37,29 @@ interface Waiter {
         }
     };
 
-    /** For {@link #pauseAfter}, when nothing else bounds it. */
-    long LONGEST_PAUSE_NANOS = 1_000_000_000;
+    /** Decades away. Sums of a few such times do not overflow. */
+    long NEVER = Long.MAX_VALUE / 4;
 
-    /** As {@link System#nanoTime}. */
-    long nanoTime();
+    /** Nanoseconds since this clock began. Never goes back. */
+    long now();
 
-    void pause(long nanos) throws InterruptedException;
+    /** Waits until a future has ended in any way, or until {@code deadline}. Returns whether it has ended. */
+    boolean await(CompletableFuture<?> future, long deadline) throws InterruptedException;
 
     /** Does something after a while, on another thread, which it must not block. */
     void later(long nanos, Runnable action);
 
-    /** When {@code wait} is over; a wait of centuries is one without end. */
+    /** When {@code wait} is over, counted from now. */
     default long deadline(Duration wait) {
-        long most = Long.MAX_VALUE / 4;
-        return nanoTime() + (wait.toSeconds() >= most / 1_000_000_000 ? most : wait.toNanos());
+        return now() + nanos(wait);
     }
 
-    /** Pauses before the next question, until {@code deadline} at most. */
-    default void pauseAfter(long waitedNanos, long longestNanos, long deadline) throws InterruptedException {
-        long pause = Math.min(Math.max(2_000_000, waitedNanos / 4), longestNanos);
-        pause(Math.max(0, Math.min(pause, deadline - nanoTime())));
+    default void pauseUntil(long deadline) throws InterruptedException {
+        await(new CompletableFuture<>(), deadline);
     }
 
-    /** Asks until there is an answer; empty if there was none within {@code wait}. */
-    default <T> Optional<T> poll(Supplier<Optional<T>> question, Duration wait) throws InterruptedException {
-        long start = nanoTime();
-        long deadline = deadline(wait);
-        while (true) {
-            Optional<T> answer = untilKnown(question, deadline);
-            if (answer.isPresent() || deadline - nanoTime() <= 0) {
-                return answer;
-            }
-            pauseAfter(nanoTime() - start, LONGEST_PAUSE_NANOS, deadline);
-        }
-    }
-
-    /** Repeats a question after an unknown outcome, for which it has to be harmless; throws when {@code deadline} is over. */
-    default <T> T untilKnown(Supplier<T> question, long deadline) throws InterruptedException {
-        while (true) {
-            try {
-                return question.get();
-            } catch (InvocationException e) {
-                boolean mayRepeat = e.reason() != Reason.CLOSED && !e.reason().isExecuted();
-                if (!mayRepeat || deadline - nanoTime() <= 0) {
-                    throw e;
-                }
-                pause(100_000_000);
-            }
-        }
+    /** From 0 to {@link #NEVER}. */
+    static long nanos(Duration span) {
+        return Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(span), NEVER));
     }
 }

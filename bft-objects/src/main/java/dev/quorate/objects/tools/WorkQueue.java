@@ -1,8 +1,11 @@
 package dev.quorate.objects.tools;
 
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.tools.ToolboxCalls.Fate;
+import dev.quorate.objects.tools.ToolboxCalls.Taken;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A queue shared by all clients. An item belongs to one client at a time, and stays until that client marks it done. If
@@ -24,35 +27,99 @@ import java.util.Optional;
  * @param <T> a record, or another type that can be written
  */
 public final class WorkQueue<T> {
-    private final Line line;
-    private final Codec<T> codec;
+    private static final System.Logger LOG = System.getLogger(WorkQueue.class.getName());
 
-    WorkQueue(Line line, Codec<T> codec) {
-        this.line = line;
-        this.codec = codec;
-    }
+    private final Caller caller;
+    private final ObjectId id;
+    private final Typed<T> type;
 
-    /** Adds an item at the end. After an exception whose outcome is unknown, the item may have been added. */
-    public void put(T value) {
-        line.tools().leases().put(line.pool(), codec.encode(value));
+    WorkQueue(Caller caller, ObjectId id, Codec<T> codec) {
+        this.caller = caller;
+        this.id = id;
+        this.type = new Typed<>(id, codec);
     }
 
     /**
-     * Waits for an item, and takes the first.
+     * Adds an item at the end. After an exception whose outcome is unknown, the item may have been added.
+     *
+     * @throws IllegalArgumentException if the queue has a type that this client cannot read
+     */
+    public void put(T value) {
+        byte[] item = type.encode(value);
+        Caller.join(type.send(use -> caller.send(calls -> calls.enqueue(use, item))));
+    }
+
+    /**
+     * Waits for an item, and takes the first. An item that this client cannot read is {@linkplain #rejected set aside}.
      *
      * @param lease how long the client has to finish the item, unless the lease is renewed
+     * @throws IllegalArgumentException if the queue has a type that this client cannot read
      */
     public WorkItem<T> take(Duration lease) throws InterruptedException {
         return poll(lease, Toolbox.FOREVER).orElseThrow();
     }
 
-    /** The same, but waits for {@code wait} at most; empty if there was none. */
+    /** The same, but waits for {@code wait} at most, as {@link Permits#tryAcquire} does; empty if there was none. */
     public Optional<WorkItem<T>> poll(Duration lease, Duration wait) throws InterruptedException {
-        return line.await(lease, wait).map(held -> new WorkItem<>(held, codec.decode(held.item())));
+        long deadline = caller.waiter().deadline(wait);
+        Duration left = wait;
+        do {
+            Optional<Lease> held = new Line(caller, type.use(), Optional.of(type), lease).await(left);
+            if (held.isEmpty()) {
+                return Optional.empty();
+            }
+            try {
+                return Optional.of(
+                        new WorkItem<>(held.get(), type.decode(held.get().item())));
+            } catch (IllegalArgumentException e) {
+                reject(caller, id, held.get().ticket(), e);
+            }
+            left = Duration.ofNanos(deadline - caller.waiter().now());
+        } while (caller.waiter().now() < deadline + Line.GRACE);
+        return Optional.empty();
     }
 
-    /** How many items are waiting, excluding those in progress. */
+    /** Does not wait. If the call is lost, the item comes back once more. */
+    static void reject(Caller caller, ObjectId id, UUID ticket, RuntimeException cause) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Set aside an item of the " + id + " that this client cannot read: see WorkQueue.retryRejected",
+                cause);
+        var unused = caller.send(calls -> calls.release(id, ticket, Fate.REJECTED));
+    }
+
+    /** How many items are waiting, excluding those in progress and those set aside. */
     public long size() {
-        return line.tools().leases().items(line.pool());
+        return caller.call(calls -> calls.line(id)).free();
+    }
+
+    /** How many items were set aside, because the client that took them could not read them. Each was logged there as a warning. */
+    public long rejected() {
+        return caller.call(calls -> calls.line(id)).rejected();
+    }
+
+    /** Returns the {@link #rejected} items to their places in the queue, for clients that can read them. Returns how many. */
+    public long retryRejected() {
+        return takeRejected(true);
+    }
+
+    /** Deletes the {@link #rejected} items. Returns how many. */
+    public long discardRejected() {
+        return takeRejected(false);
+    }
+
+    /** Stops after as many as there were, because other clients may reject them again meanwhile. */
+    private long takeRejected(boolean retries) {
+        Taken step = caller.call(calls -> calls.takeRejected(id, retries));
+        long count = step.count();
+        for (long all = count + step.left(); count < all && step.left() > 0; count += step.count()) {
+            step = caller.call(calls -> calls.takeRejected(id, retries));
+        }
+        return count;
+    }
+
+    /** Who may use this queue. */
+    public Ownership ownership() {
+        return new Ownership(caller, type.use());
     }
 }

@@ -1,64 +1,138 @@
 package dev.quorate.objects.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.quorate.core.BftClient;
 import dev.quorate.junit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Threads that wait for each other through a replica, in real time. */
+/** Threads that wait for each other through real replicas, in real time. */
 class RealClientsTest {
-    private static final int THREADS = 6;
-    private static final int TURNS = 5;
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final int CLIENTS = 20;
+
+    @RegisterExtension
+    final TestCluster cluster =
+            TestCluster.of(Toolbox::service).clients(CLIENTS + 1).build();
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /** Guarded by the replicated lock alone. */
-    private int inside;
+    private volatile long lastFencing;
 
-    private int turns;
-    private long lastFencing;
+    private volatile boolean isInside;
 
-    @Test
-    void oneAtATimeHoldsALock() throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-        try (TestCluster cluster = TestCluster.of(Toolbox::service).replicas(1).open();
-                BftClient even = cluster.connect(0);
-                BftClient odd = cluster.connect(1)) {
-            List<Future<?>> all = new ArrayList<>();
-            for (int i = 0; i < THREADS; i++) {
-                Toolbox tools = Toolbox.of(i % 2 == 0 ? even : odd, "thread " + i);
-                all.add(threads.submit(() -> {
-                    assertThat(tools.meet("start", THREADS, Duration.ofMinutes(5)))
-                            .isTrue();
-                    for (int turn = 0; turn < TURNS; turn++) {
-                        enter(tools.lock("counter"));
-                    }
-                    return null;
-                }));
-            }
-            for (Future<?> each : all) {
-                each.get();
-            }
-            assertThat(turns).isEqualTo(THREADS * TURNS);
-            assertThat(cluster.replica(0).isRunning()).isTrue();
-        } finally {
-            threads.shutdownNow();
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+    }
+
+    private Toolbox tools(int client) {
+        return Toolbox.of(cluster.client(client), "client " + client);
+    }
+
+    private long batches() {
+        return cluster.replicas().stream()
+                .mapToLong(replica -> replica.status().executed().value())
+                .max()
+                .orElseThrow();
+    }
+
+    /** Four clients wait in each of the five ways. */
+    private boolean await(Toolbox tools, int way) throws InterruptedException {
+        return switch (way) {
+            case 0 -> enter(tools.lock("lock"));
+            case 1 -> tools.queue("jobs", String.class).take(LONG).done();
+            case 2 -> tools.meet("start", 5, LONG);
+            case 3 ->
+                tools.group("workers")
+                        .await(members -> !members.isEmpty(), LONG)
+                        .isPresent();
+            default ->
+                tools.map("settings", String.class)
+                        .awaitChange("colour", 0, LONG)
+                        .isPresent();
+        };
+    }
+
+    private boolean enter(Permits lock) throws InterruptedException {
+        try (Lease lease = lock.acquire(LONG)) {
+            boolean isAlone = !isInside && lease.fencing() > lastFencing;
+            isInside = true;
+            lastFencing = lease.fencing();
+            isAlone &= lock.holders().size() == 1;
+            isInside = false;
+            return isAlone;
         }
     }
 
-    private void enter(Permits lock) throws InterruptedException {
-        try (Lease lease = lock.acquire(Duration.ofMinutes(5))) {
-            inside++;
-            assertThat(inside).isEqualTo(1);
-            assertThat(lease.fencing()).isGreaterThan(lastFencing);
-            lastFencing = lease.fencing();
-            turns++;
-            inside--;
+    @Test
+    void twentyClientsWaitWithoutOrderingAnything() throws Exception {
+        Toolbox host = tools(CLIENTS);
+        Lease lock = host.lock("lock").acquire(LONG);
+        List<Future<Boolean>> waiting = new ArrayList<>();
+        for (int client = 0; client < CLIENTS; client++) {
+            Toolbox tools = tools(client);
+            tools.usage(); // Connects.
+            int way = client % 5;
+            waiting.add(threads.submit(() -> await(tools, way)));
         }
+
+        // Clients that polled would leave no such silence.
+        long[] last = {batches(), System.nanoTime()};
+        cluster.await("one and a half seconds without a batch", () -> {
+            if (batches() != last[0]) {
+                last[0] = batches();
+                last[1] = System.nanoTime();
+            }
+            return System.nanoTime() - last[1] > 1_500_000_000L;
+        });
+        assertThat(waiting).noneMatch(Future::isDone);
+
+        lock.close();
+        IntStream.range(0, 4).forEach(job -> host.queue("jobs", String.class).put("job " + job));
+        assertThat(host.meet("start", 5, LONG)).isTrue();
+        host.group("workers").acquire(LONG);
+        host.map("settings", String.class).put("colour", "red");
+        for (Future<Boolean> each : waiting) {
+            assertThat(each.get(1, TimeUnit.MINUTES)).isTrue();
+        }
+
+        requireAnInterruptToGiveUpThePlace(host, tools(0));
+        requireAShortWaitToEndWithoutAQuorum(host);
+    }
+
+    private void requireAnInterruptToGiveUpThePlace(Toolbox holder, Toolbox waiter) throws Exception {
+        holder.lock("held").acquire(LONG);
+        CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+        Future<?> task = threads.submit(
+                () -> thrown.complete(catchThrowable(() -> waiter.lock("held").acquire(LONG))));
+        cluster.await("a place in line", () -> waiter.usage().leases() == 1);
+
+        task.cancel(true);
+
+        assertThat(thrown.get(1, TimeUnit.MINUTES)).isInstanceOf(InterruptedException.class);
+        cluster.await("the place to be given up", () -> waiter.usage().leases() == 0);
+    }
+
+    private void requireAShortWaitToEndWithoutAQuorum(Toolbox tools) throws Exception {
+        cluster.kill(2);
+        cluster.kill(3);
+        long start = System.nanoTime();
+
+        assertThat(tools.lock("free").tryAcquire(LONG, Duration.ofMillis(100))).isEmpty();
+
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(3));
     }
 }

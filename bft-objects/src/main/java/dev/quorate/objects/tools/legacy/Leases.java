@@ -1,4 +1,4 @@
-package dev.quorate.objects.tools;
+package dev.quorate.objects.tools.legacy;
 
 import dev.quorate.objects.ReadOnly;
 import java.time.Duration;
@@ -11,7 +11,7 @@ import java.util.UUID;
  * <p>A client names each request by a ticket that it draws at random, so it may ask again after an unknown outcome. While it
  * waits it only reads its {@link #place}, and asks again when that says so, or after {@link Turn#again}.
  */
-interface Leases {
+public interface Leases {
     /** When those who wait in line get a lease. */
     enum Rule {
         /** While fewer than {@code count} leases are held. */
@@ -76,4 +76,7 @@ interface Leases {
 
     /** Who holds a lease, in the order in which they got them. Ordered, since leases end by the agreed time. */
     List<String> holders(String pool);
+
+    /** Closes the earlier interfaces, and moves a part of this object's data. Returns whether all of it has moved. */
+    boolean move();
 }

@@ -1,4 +1,4 @@
-package dev.quorate.objects.tools;
+package dev.quorate.objects.tools.legacy;
 
 import dev.quorate.objects.Agreed;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The replicated object behind {@link Leases}. */
-final class LeaseBook implements Leases {
+public final class LeaseBook implements Leases {
     private static final Duration LONGEST = Duration.ofDays(1);
     /** How long a client that waits keeps its place without asking again. */
     private static final Duration KEPT = Duration.ofSeconds(30);
@@ -56,11 +56,13 @@ final class LeaseBook implements Leases {
     private final SortedMap<Key, Item> items = new TreeMap<>();
 
     private final Agreed agreed;
+    private final transient Successor successor;
     private long last;
     /** The pool that was brought up to date in turn. */
     private String swept = "";
 
-    LeaseBook(Agreed agreed) {
+    public LeaseBook(Agreed agreed, Successor successor) {
+        this.successor = successor;
         this.agreed = agreed;
     }
 
@@ -68,6 +70,7 @@ final class LeaseBook implements Leases {
 
     @Override
     public Turn ask(String pool, UUID ticket, Wish wish) {
+        successor.requireOpen();
         require(wish.count() > 0, "a count of " + wish.count() + " is not positive");
         require(wish.lease());
         settle(pool);
@@ -111,6 +114,7 @@ final class LeaseBook implements Leases {
 
     @Override
     public int place(String pool, UUID ticket) {
+        successor.requireOpen();
         int place = 0;
         for (Waiting each : of(line, pool).values()) {
             if (each.request().is(ticket, agreed.client().value())) {
@@ -123,6 +127,7 @@ final class LeaseBook implements Leases {
 
     @Override
     public boolean renew(String pool, UUID ticket, Duration lease) {
+        successor.requireOpen();
         require(lease);
         settle(pool);
         Optional<Key> held = find(leases, pool, ticket);
@@ -137,6 +142,7 @@ final class LeaseBook implements Leases {
 
     @Override
     public boolean release(String pool, UUID ticket, boolean isDone) {
+        successor.requireOpen();
         settle(pool);
         Optional<Key> waiting = find(line, pool, ticket);
         waiting.ifPresent(key -> line.remove(key));
@@ -148,6 +154,7 @@ final class LeaseBook implements Leases {
 
     @Override
     public void put(String pool, byte[] item) {
+        successor.requireOpen();
         Key key = next(pool);
         items.put(key, new Item(key.number(), item));
         settle(pool);
@@ -155,15 +162,49 @@ final class LeaseBook implements Leases {
 
     @Override
     public long items(String pool) {
+        successor.requireOpen();
         return of(items, pool).size();
     }
 
     @Override
     public List<String> holders(String pool) {
+        successor.requireOpen();
         settle(pool);
         return of(leases, pool).values().stream()
                 .map(held -> held.request().wish().holder())
                 .toList();
+    }
+
+    /** Places in line do not move: the clients that wait in them are refused from now on. */
+    @Override
+    public boolean move() {
+        Step step = successor.begin(last);
+        line.clear();
+        step.drain(leases, this::move);
+        step.drain(items, (key, item) -> {
+            Item rest = new Item(item.number(), step.cutTail(true, item.number(), item.content()));
+            if (step.isOver()) {
+                return Optional.of(rest);
+            }
+            successor.item(key.pool(), rest.number(), rest.content());
+            return Optional.empty();
+        });
+        return successor.end(Leases.class, leases.isEmpty() && items.isEmpty());
+    }
+
+    /** A held item moves with the other items, and finds its lease there. */
+    private Optional<Held> move(Key key, Held held) {
+        Request request = held.request();
+        held.item().ifPresent(item -> items.put(new Key(key.pool(), item.number()), item));
+        successor.lease(new Successor.Lease(
+                key.pool(),
+                request.client(),
+                request.ticket(),
+                request.wish(),
+                key.number(),
+                held.until(),
+                held.item().map(Item::number).orElse(0L)));
+        return Optional.empty();
     }
 
     // --- the rules

@@ -1,12 +1,12 @@
-package dev.quorate.objects.tools;
+package dev.quorate.objects.tools.legacy;
 
 import dev.quorate.objects.ReadOnly;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@link SharedMap} is made of: maps by their names, whose entries have versions. */
-interface Maps {
-    /** See {@link SharedMap.Versioned}. */
+/** What a shared map is made of: maps by their names, whose entries have versions. */
+public interface Maps {
+    /** A value and its version. */
     @SuppressWarnings("ArrayRecordComponent") // Carried from the replicas to the client; never compared.
     record Content(byte[] value, long version) {}
 
@@ -31,4 +31,7 @@ interface Maps {
     /** Up to {@code limit} keys that come after {@code after}, in their order. */
     @ReadOnly
     List<String> keys(String map, String after, int limit);
+
+    /** Closes the earlier interfaces, and moves a part of this object's data. Returns whether all of it has moved. */
+    boolean move();
 }

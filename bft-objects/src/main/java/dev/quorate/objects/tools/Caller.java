@@ -1,0 +1,140 @@
+package dev.quorate.objects.tools;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.tools.Refusal.Why;
+import dev.quorate.objects.tools.ToolboxCalls.Later;
+import dev.quorate.objects.tools.legacy.Leases;
+import dev.quorate.objects.tools.legacy.Maps;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Sends the calls of one {@link Toolbox}, and moves the data of the earlier release when the replicas ask for that. */
+final class Caller {
+    /** The margin in a PBFT cluster with default limits. */
+    static final Duration DEFAULT_MARGIN = Duration.ofSeconds(20);
+
+    private final BftClient client;
+    private final String owner;
+    private final Waiter waiter;
+    private final Later calls;
+
+    /** The method that each earlier interface has got. */
+    interface Mover {
+        CompletableFuture<Boolean> move();
+    }
+
+    Caller(BftClient client, String owner, Waiter waiter) {
+        this.client = client;
+        this.owner = Arguments.shorten(String.valueOf(owner), Arguments.MAX_NAME_BYTES);
+        this.waiter = waiter;
+        this.calls = ObjectClient.of(ToolboxCalls.class, Later.class, client);
+    }
+
+    BftClient client() {
+        return client;
+    }
+
+    String owner() {
+        return owner;
+    }
+
+    Waiter waiter() {
+        return waiter;
+    }
+
+    /**
+     * How much longer the replicas must keep a lease than its holder counts on it. A faulty primary can start the lease one permitted
+     * skew early, and end it one skew early. In PBFT, one correct replica checks both times. In MinBFT, two may, whose clocks differ
+     * by less than a third skew.
+     */
+    Duration margin() {
+        try {
+            ClusterConfig cluster = client.cluster();
+            Limits limits = cluster.limits();
+            return Duration.ofMillis(limits.get(Limit.MAX_CLOCK_SKEW))
+                    .multipliedBy(cluster.protocol() == Protocol.PBFT ? 2 : 3);
+        } catch (UnsupportedOperationException e) {
+            return DEFAULT_MARGIN;
+        }
+    }
+
+    <T> CompletableFuture<T> send(Function<Later, CompletableFuture<T>> call) {
+        return call.apply(calls)
+                .exceptionallyCompose(failure -> refusal(failure, Why.MOVING).isPresent()
+                        ? move(movers()).thenCompose(done -> call.apply(calls))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Sends a call, and waits for its result. */
+    <T> T call(Function<Later, CompletableFuture<T>> call) {
+        return join(send(call));
+    }
+
+    private List<Mover> movers() {
+        return Stream.of(Leases.class, Maps.class, dev.quorate.objects.tools.legacy.Counters.class)
+                .map(earlier -> ObjectClient.of(earlier, Mover.class, client))
+                .toList();
+    }
+
+    private static CompletableFuture<Void> move(List<Mover> movers) {
+        return movers.stream()
+                .map(Mover::move)
+                .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
+                .orElseThrow()
+                .thenCompose(isDone -> isDone ? CompletableFuture.completedFuture(null) : move(movers));
+    }
+
+    /** The refusal with which a future has failed, if it has this reason. */
+    static Optional<Refusal> refusal(Throwable failure, Why why) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof Refusal refusal && refusal.why() == why ? Optional.of(refusal) : Optional.empty();
+    }
+
+    /** Waits for a result, and throws what the user is to get. */
+    static <T> T join(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Refusal refusal) {
+                throw refusal.forUser();
+            } else if (e.getCause() instanceof RuntimeException failure) {
+                failure.fillInStackTrace(); // Where it was called, not where the client noticed.
+                throw failure;
+            }
+            throw e;
+        }
+    }
+
+    /** Whether the same call may succeed later. */
+    static boolean isPassing(InvocationException failure) {
+        return failure.reason() != Reason.CLOSED && !failure.reason().isExecuted();
+    }
+
+    /** Makes a call that is harmless to repeat, until it has an answer. Throws if one fails after {@code deadline}. */
+    <T> T untilKnown(Function<Later, CompletableFuture<T>> call, long deadline) throws InterruptedException {
+        while (true) {
+            CompletableFuture<T> answer = send(call);
+            waiter.await(answer, Waiter.NEVER);
+            try {
+                return join(answer);
+            } catch (InvocationException e) {
+                if (!isPassing(e) || waiter.now() >= deadline) {
+                    throw e;
+                }
+                waiter.pauseUntil(Math.min(deadline, waiter.deadline(Feed.RETRY)));
+            }
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package dev.quorate.objects.tools;
+
+/**
+ * How much of the {@link Toolbox} one client may fill. A call that would exceed it is refused and changes nothing.
+ *
+ * @param entries how many entries of maps, items of queues, counters and restricted objects
+ * @param bytes how large these may be in all, with their names, keys and types. The same bound applies separately to the leases
+ * @param leases how many leases and places in line
+ */
+public record Quota(long entries, long bytes, long leases) {
+    /** Five million entries, 1 GiB, and 100 000 leases. */
+    public static final Quota DEFAULT = new Quota(5_000_000, 1L << 30, 100_000);
+
+    public Quota {
+        if (entries < 0 || bytes < 0 || leases < 0) {
+            throw new IllegalArgumentException(
+                    "a quota cannot be negative: " + entries + " entries, " + bytes + " bytes, " + leases + " leases");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package dev.quorate.objects.tools;
+
+import dev.quorate.core.ClientId;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Which clients may use which names of the {@link Toolbox}, and how much. Immutable.
+ *
+ * <pre>{@code
+ * Toolbox.service(ToolboxRules.forNewCluster()
+ *         .administrators(new ClientId(0))
+ *         .reserve("billing/", new ClientId(1), new ClientId(2))
+ *         .quota(new Quota(100_000, 64 << 20, 1000)));
+ * }</pre>
+ *
+ * <p>The rules are part of the service, so all replicas must run with the same ones. To change them, stop all replicas first.
+ */
+public final class ToolboxRules {
+    private static final int MAX_PREFIX_LENGTH = 100;
+
+    private final boolean isUpgrade;
+    private final Set<Integer> administrators;
+    private final Map<String, Set<Integer>> teams;
+    private final Quota quota;
+    private final Map<Integer, Quota> quotas;
+
+    private ToolboxRules(
+            boolean isUpgrade,
+            Set<Integer> administrators,
+            Map<String, Set<Integer>> teams,
+            Quota quota,
+            Map<Integer, Quota> quotas) {
+        this.isUpgrade = isUpgrade;
+        this.administrators = administrators;
+        this.teams = teams;
+        this.quota = Objects.requireNonNull(quota, "quota");
+        this.quotas = quotas;
+    }
+
+    /**
+     * The default rules: no administrator, no reserved names, and {@link Quota#DEFAULT}. They are in force from the first call. Never
+     * use this on stores of commit 58424897: the calls in their logs would be refused.
+     */
+    public static ToolboxRules forNewCluster() {
+        return new ToolboxRules(false, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
+    }
+
+    /**
+     * The same for a cluster that may have run the Toolbox of commit 58424897. Until the first call of a present {@link Toolbox},
+     * the replicas also execute that release's calls, to which no rules apply.
+     */
+    public static ToolboxRules forExistingCluster() {
+        return new ToolboxRules(true, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
+    }
+
+    /** Sets the clients that may use, restrict and delete every object. They are unrelated to the keys that sign changes. */
+    public ToolboxRules administrators(ClientId... clients) {
+        return new ToolboxRules(isUpgrade, numbers(clients), teams, quota, quotas);
+    }
+
+    /**
+     * Reserves all names that begin with a prefix for a team of clients. Only they can create objects there, and use those that are
+     * not restricted. The creator owns an object. If several prefixes match a name, the longest counts.
+     *
+     * @param prefix at most 100 characters; the empty one matches all names
+     */
+    public ToolboxRules reserve(String prefix, ClientId... team) {
+        if (prefix.length() > MAX_PREFIX_LENGTH) {
+            throw new IllegalArgumentException(
+                    "a prefix has at most " + MAX_PREFIX_LENGTH + " characters, not " + prefix.length());
+        }
+        return new ToolboxRules(isUpgrade, administrators, with(teams, prefix, numbers(team)), quota, quotas);
+    }
+
+    /** Sets the quota of each client that has none of its own. */
+    public ToolboxRules quota(Quota each) {
+        return new ToolboxRules(isUpgrade, administrators, teams, each, quotas);
+    }
+
+    /** Sets the quota of one client. */
+    public ToolboxRules quota(ClientId client, Quota own) {
+        return new ToolboxRules(isUpgrade, administrators, teams, quota, with(quotas, client.value(), own));
+    }
+
+    private static Set<Integer> numbers(ClientId... clients) {
+        return Arrays.stream(clients).map(ClientId::value).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static <K, V> Map<K, V> with(Map<K, V> map, K key, V value) {
+        Map<K, V> more = new HashMap<>(map);
+        more.put(key, value);
+        return Map.copyOf(more);
+    }
+
+    boolean isUpgrade() {
+        return isUpgrade;
+    }
+
+    boolean isAdministrator(int client) {
+        return administrators.contains(client);
+    }
+
+    /** Empty if the name is not reserved. */
+    Optional<Set<Integer>> teamOf(String name) {
+        return teams.keySet().stream()
+                .filter(name::startsWith)
+                .max(Comparator.comparingInt(String::length))
+                .map(teams::get);
+    }
+
+    Quota quotaOf(int client) {
+        return quotas.getOrDefault(client, quota);
+    }
+}

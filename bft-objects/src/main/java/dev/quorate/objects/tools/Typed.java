@@ -1,0 +1,81 @@
+package dev.quorate.objects.tools;
+
+import com.google.protobuf.CodedInputStream;
+import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.Decoder;
+import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.Shape;
+import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.tools.Refusal.Why;
+import dev.quorate.objects.tools.ToolboxCalls.Use;
+import dev.quorate.objects.tools.ToolboxCalls.Value;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A client's type for the values of a map or a queue. Each value is stored with the shape of its writer, and read by that shape. The
+ * client may write and take if it can read the type with which the object was created. Thread-safe.
+ */
+final class Typed<T> {
+    private final ObjectId id;
+    private final Codec<T> codec;
+    /** The object's type, if it was found to be another one that this client can read. */
+    private volatile String accepted = "";
+
+    Typed(ObjectId id, Codec<T> codec) {
+        this.id = id;
+        this.codec = codec;
+    }
+
+    Use use() {
+        return new Use(id, 1, codec.shape(), accepted);
+    }
+
+    /** Makes a call that depends on the object's type. */
+    <R> CompletableFuture<R> send(Function<Use, CompletableFuture<R>> call) {
+        return call.apply(use())
+                .exceptionallyCompose(failure -> Caller.refusal(failure, Why.TYPE)
+                        .map(refusal -> call.apply(accept(refusal.text())))
+                        .orElseGet(() -> CompletableFuture.failedFuture(failure)));
+    }
+
+    private Use accept(String type) {
+        try {
+            decoder(type);
+        } catch (UnfitException e) {
+            throw new IllegalArgumentException("The " + id + " holds " + type + ", which cannot be read as "
+                    + codec.shape() + ": use that type, or another name. " + e.getMessage());
+        }
+        accepted = type;
+        return new Use(id, 1, codec.shape(), type);
+    }
+
+    byte[] encode(T value) {
+        return codec.encode(value);
+    }
+
+    /** The value and its shape may come from a hostile client. Throws an {@link IllegalArgumentException} if it cannot be read. */
+    T decode(Value value) {
+        if (value.type().isEmpty() || value.type().equals(codec.shape())) {
+            return codec.decode(value.bytes());
+        }
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(value.bytes());
+            T read = decoder(value.type()).read(new Codec.Source(in, true));
+            if (!in.isAtEnd()) {
+                throw new IOException("bytes follow the value");
+            }
+            return read;
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "A value of the " + id + " was written as " + value.type() + ", and cannot be read as "
+                            + codec.shape(),
+                    e);
+        }
+    }
+
+    private Decoder<T> decoder(String type) {
+        return Evolution.LENIENT.decoder(Shape.parse(type), codec);
+    }
+}
