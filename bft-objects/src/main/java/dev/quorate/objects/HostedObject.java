@@ -5,6 +5,7 @@ import dev.quorate.core.StateView;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -108,6 +109,10 @@ final class HostedObject {
             tables.flush();
             isReplaced = state.settle();
         } catch (Exception | Error e) {
+            if (call.signature().method().isAnnotationPresent(NotRolledBack.class)) {
+                state.settle();
+                throw e;
+            }
             // A cache may hold what the call wrote to a stored collection, even if no plain field has changed.
             if (fields.hasCaches() || !state.isUnchanged()) {
                 renew();

@@ -27,9 +27,18 @@ public final class CounterBook implements Counters {
     public static long sum(long value, long amount) {
         long sum = value + amount;
         if (((value ^ sum) & (amount ^ sum)) < 0) {
-            throw new ArithmeticException("long overflow");
+            throw new Overflow();
         }
         return sum;
+    }
+
+    /** The messages of the JDK's own exceptions are left out of results, and logged calls had this one. */
+    private static final class Overflow extends ArithmeticException {
+        private static final long serialVersionUID = 1;
+
+        private Overflow() {
+            super("long overflow");
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quorate.objects.tools.legacy;
 
 import dev.quorate.objects.ReadOnly;
+import dev.quorate.objects.codec.NotRolledBack;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -51,6 +52,7 @@ public interface Leases {
      * @param pool the name of what is leased
      * @throws IllegalArgumentException if the wish makes no sense
      */
+    @NotRolledBack
     Turn ask(String pool, UUID ticket, Wish wish) throws IllegalArgumentException;
 
     /** How many wait before a request; -1 if it is time to ask again: the lease is there, or the place was lost. */
@@ -58,6 +60,7 @@ public interface Leases {
     int place(String pool, UUID ticket);
 
     /** Holds a lease for another while from now on; false if it has run out. */
+    @NotRolledBack
     boolean renew(String pool, UUID ticket, Duration lease) throws IllegalArgumentException;
 
     /**
@@ -65,9 +68,11 @@ public interface Leases {
      *
      * @param isDone whether an item is removed for good; otherwise it is the next one that somebody gets
      */
+    @NotRolledBack
     boolean release(String pool, UUID ticket, boolean isDone);
 
     /** Adds an item, to be leased by one client at a time until it is done. */
+    @NotRolledBack
     void put(String pool, byte[] item);
 
     /** How many items nobody holds. */
@@ -75,6 +80,7 @@ public interface Leases {
     long items(String pool);
 
     /** Who holds a lease, in the order in which they got them. Ordered, since leases end by the agreed time. */
+    @NotRolledBack
     List<String> holders(String pool);
 
     /** Closes the earlier interfaces, and moves a part of this object's data. Returns whether all of it has moved. */

@@ -1,6 +1,7 @@
 package dev.quorate.objects.tools.legacy;
 
 import dev.quorate.objects.ReadOnly;
+import dev.quorate.objects.codec.NotRolledBack;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ public interface Maps {
     Optional<Content> get(String map, String key);
 
     /** Sets a value, and returns its version. */
+    @NotRolledBack
     long put(String map, String key, byte[] value);
 
     /**
@@ -23,6 +25,7 @@ public interface Maps {
      * @param value empty to remove it
      * @return false if it has another version
      */
+    @NotRolledBack
     boolean replace(String map, String key, long version, Optional<byte[]> value);
 
     /** Removes a value; false if there was none. */
