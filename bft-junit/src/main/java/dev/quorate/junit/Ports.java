@@ -97,6 +97,6 @@ public final class Ports {
     }
 
     private static ServerSocket bind(int port) throws IOException {
-        return new ServerSocket(port, 0, InetAddress.getByName(HOST));
+        return new ServerSocket(port, 0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
     }
 }

@@ -61,7 +61,11 @@ public final class TestCluster
         this.plan = plan;
     }
 
-    /** @param service makes a new instance, in its initial state, for each start of a replica */
+    /**
+     * Begins to describe a cluster.
+     *
+     * @param service makes a new instance, in its initial state, for each start of a replica
+     */
     public static TestClusterBuilder of(Supplier<? extends ReplicatedService> service) {
         return new TestClusterBuilder(service);
     }
