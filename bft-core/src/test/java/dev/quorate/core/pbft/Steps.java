@@ -14,12 +14,12 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
-import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Reply;
@@ -116,8 +116,8 @@ final class Steps {
         return on(new Event.Received(message));
     }
 
-    Steps on(Read read) {
-        return on(cluster.clientSealer(read.client().value()).seal(read));
+    Steps on(ClientMessage message) {
+        return on(cluster.clientSealer(message.client().value()).seal(message));
     }
 
     /** A message from another replica, sealed by it. */

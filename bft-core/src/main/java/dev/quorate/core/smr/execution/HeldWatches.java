@@ -54,6 +54,9 @@ public final class HeldWatches {
         private SequenceNumber quietUntil;
         private boolean isAsleep;
 
+        /** Whether it begins beyond what was executed, so that the service has not judged it yet. */
+        private boolean isAhead;
+
         private Held(Watch watch, long lastTick) {
             this.watch = watch;
             this.lastTick = lastTick;
@@ -110,11 +113,6 @@ public final class HeldWatches {
         this.hasDiverged = hasDiverged;
     }
 
-    /** How many watches are held. */
-    public int size() {
-        return size;
-    }
-
     public void onWatch(Verified<Watch> received) {
         Watch watch = received.message();
         Watcher watcher = watchers.computeIfAbsent(watch.client(), client -> new Watcher());
@@ -152,10 +150,10 @@ public final class HeldWatches {
         Predicate<KeyRange> isChanged = changed.index();
         for (Watcher watcher : watchers.values()) {
             for (Held held : watcher.held.values()) {
-                if (!held.isAsleep || !at.isAfter(held.quietUntil)) {
+                if (!held.isAsleep || held.quietUntil.isAfter(at)) {
                     continue;
-                } else if (isChanged.test(held.watch.range())) {
-                    wake(watcher, held);
+                } else if (held.isAhead || isChanged.test(held.watch.range())) {
+                    wake(watcher, held); // One that is ahead is judged now: a later refusal would give a change away.
                 } else {
                     held.quietUntil = at;
                 }
@@ -215,6 +213,7 @@ public final class HeldWatches {
             sleeps = held.watch.kind() == Watch.Kind.HOLD && report.changes().isEmpty();
             send(id, new WatchReply.Report(held.since, report.changes(), report.position(), report.executed()));
             held.quietUntil = report.position();
+            held.isAhead = report.position().isAfter(report.executed());
         } else {
             send(id, content);
         }

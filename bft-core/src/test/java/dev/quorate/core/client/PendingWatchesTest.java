@@ -1,0 +1,313 @@
+package dev.quorate.core.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limits;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.MapChanges.Change;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
+import dev.quorate.core.message.WatchReply.Report;
+import dev.quorate.crypto.Bytes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a client believes about a watch, and what it sends. The watch has the ticket 1, and begins after position 10. */
+class PendingWatchesTest {
+    private static final ClientId SELF = new ClientId(0);
+    private static final KeyRange RANGE = KeyRange.withPrefix(Bytes.EMPTY);
+    private static final WatchReply.Refusal NO = new WatchReply.Refusal(Bytes.fromHex("01"));
+
+    private TestCluster cluster;
+    private ClientProtocol client;
+
+    /** What the last event has sent, such as "HOLD 10 to all". */
+    private final List<String> sent = new ArrayList<>();
+
+    private final List<ClientEffect> outcomes = new ArrayList<>();
+
+    private void open(Protocol protocol, int replicas, boolean fastReads) {
+        cluster = TestCluster.of(protocol, replicas, 1, Limits.defaults(), fastReads);
+        client = new ClientProtocol(cluster.config(), SELF, 7, cluster.clientSealer(0));
+        watch(1);
+    }
+
+    private void openPbft() {
+        open(Protocol.PBFT, 4, false);
+    }
+
+    @Test
+    void theLongestHistoryOnWhichTwoAgreeCounts() {
+        openPbft();
+        assertThat(sent).containsExactly("HOLD 10 to all");
+        reports(0, 10, 20, change(12, 1), change(15, 1), change(19, 1));
+        assertThat(outcomes).isEmpty();
+        reports(1, 10, 17, change(12, 1), change(15, 1));
+        assertThat(outcomes).containsExactly(told(17, change(12, 1), change(15, 1)));
+    }
+
+    @Test
+    void aLiarCanNeitherHideNorAlterNorInventAChange() {
+        openPbft();
+        reports(0, 10, 20, change(12, 1), change(12, 2));
+        reports(3, 10, 20, change(12, 1));
+        reports(3, 10, 20, change(12, 2));
+        reports(3, 10, 20, change(12, 1), new Change(at(12), key(2), Optional.of(key(9))));
+        reports(3, 10, 20, change(12, 1), change(12, 2), change(12, 3));
+        reports(3, 10, 99);
+        assertThat(outcomes).isEmpty();
+
+        reports(1, 10, 12, change(12, 1), change(12, 2));
+        assertThat(outcomes).containsExactly(told(12, change(12, 1), change(12, 2)));
+    }
+
+    @Test
+    void aReplicaWithAShortHistoryIsAWitnessOnlyOfWhatFollowsIt() {
+        openPbft();
+        reports(0, 10, 20, change(20, 1));
+        reports(1, 15, 20, change(20, 1));
+        assertThat(outcomes).isEmpty();
+
+        reports(2, 10, 15);
+        reports(1, 15, 20, change(20, 1));
+        assertThat(outcomes).containsExactly(told(20, change(20, 1)));
+    }
+
+    @Test
+    void withFastReadsAChangeCountsOnceAQuorumHasExecutedIt() {
+        open(Protocol.PBFT, 4, true);
+        reports(0, 10, 12, change(12, 1));
+        reports(1, 10, 12, change(12, 1));
+        reports(2, 10, 11);
+        assertThat(outcomes).isEmpty();
+
+        reports(2, 12, 12);
+        assertThat(outcomes).containsExactly(told(12, change(12, 1)));
+    }
+
+    @Test
+    void anIdleWatchAdvancesAndIsRenewed() {
+        openPbft();
+        reports(0, 10, 30);
+        reports(1, 10, 31);
+        reports(3, 10, 999);
+        retries(4);
+        assertThat(sent).containsExactly("HOLD 31 to 2");
+        retries(1);
+        assertThat(sent).containsExactly("HOLD 31 to all");
+
+        on(new ClientEvent.Connected(new ReplicaId(0)));
+        assertThat(sent).containsExactly("HOLD 31 to 0");
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void aLiarAloneCausesNoGapHoweverSlowTheOthersAre() {
+        openPbft();
+        reports(3, 99, 99);
+        reports(0, 10, 12, change(12, 1));
+        retries(19);
+        assertThat(outcomes).isEmpty();
+        retries(1);
+        assertThat(outcomes).containsExactly(new ClientEffect.Fail(1, Reason.TIMEOUT));
+    }
+
+    @Test
+    void aGapThatAllReportIsToldAtOnceAndALiarCannotChooseItsPosition() {
+        openPbft();
+        reports(3, 999, 999);
+        reports(0, 50, 50);
+        reports(1, 51, 51);
+        assertThat(outcomes).isEmpty();
+        reports(2, 49, 49);
+        assertThat(outcomes).containsExactly(gap(51));
+        assertThat(sent).containsExactly("CANCEL 10 to all");
+    }
+
+    @Test
+    void oneWitnessOneRestartAndOneSilentReplicaEndInAGap() {
+        open(Protocol.MINBFT, 3, false);
+        answers(0, new Report(at(10), List.of(change(12, 1)), at(12), at(50)));
+        reports(1, 50, 50);
+        retries(1);
+        assertThat(sent).containsExactly("HOLD 10 to all");
+        assertThat(outcomes).isEmpty();
+        retries(1);
+        assertThat(outcomes).containsExactly(gap(50));
+    }
+
+    @Test
+    void aWatchThatStillAdvancesIsNotStuck() {
+        open(Protocol.MINBFT, 3, false);
+        reports(2, 999, 999);
+        for (int position = 20; position < 50; position++) {
+            reports(0, 10, position + 1);
+            reports(1, 10, position);
+            answers(1, new WatchReply.Overloaded());
+            retries(1);
+        }
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void aShortWaitDoesNotHideAGap() {
+        open(Protocol.MINBFT, 3, false);
+        on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH_END, 1)));
+        reports(0, 10, 50);
+        reports(1, 50, 50);
+        retries(2);
+        assertThat(outcomes).containsExactly(gap(50));
+    }
+
+    @Test
+    void theEndOfTheWaitBringsThePositionUpToDate() {
+        openPbft();
+        List.of(0, 1, 2).forEach(replica -> reports(replica, 10, 11));
+        on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH_END, 1)));
+        assertThat(sent).containsExactly("POLL 11 to all");
+        List.of(0, 1, 2).forEach(replica -> reports(replica, 11, 40));
+        assertThat(outcomes).containsExactly(told(40));
+    }
+
+    @Test
+    void theWaitEndsEvenIfNobodyAnswers() {
+        openPbft();
+        on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH_END, 1)));
+        retries(1);
+        assertThat(outcomes).containsExactly(told(10));
+    }
+
+    @Test
+    void aFirstPositionIsOneThatACorrectReplicaHasExecuted() {
+        openPbft();
+        on(new ClientEvent.CancelWatch(1));
+        assertThat(sent).containsExactly("CANCEL 10 to all");
+        on(new ClientEvent.Watch(1, RANGE, Optional.empty(), Duration.ZERO));
+        reports(3, 999, 999);
+        reports(0, 20, 20);
+        reports(1, 21, 21);
+        assertThat(outcomes).containsExactly(told(21));
+    }
+
+    @Test
+    void aRefusalCountsOnlyIfNoQuorumIsLeftToAllowTheWatch() {
+        openPbft();
+        answers(3, new WatchReply.Refusal(Bytes.EMPTY));
+        answers(0, NO);
+        assertThat(outcomes).isEmpty();
+        answers(1, NO);
+        assertThat(outcomes).containsExactly(new ClientEffect.Complete(1, Result.refused(NO.reason())));
+    }
+
+    @Test
+    void tooManyWatchesAreRefusedAtOnce() {
+        openPbft();
+        for (int ticket = 2; ticket <= Watch.MAX_PER_SESSION + 1; ticket++) {
+            watch(ticket);
+        }
+        List.of(0, 1, 2).forEach(replica -> answers(replica, new WatchReply.Overloaded()));
+        assertThat(outcomes)
+                .containsExactly(
+                        new ClientEffect.Fail(Watch.MAX_PER_SESSION + 1, Reason.OVERLOADED),
+                        new ClientEffect.Fail(1, Reason.OVERLOADED));
+    }
+
+    @Test
+    void reportsOfAnEarlierEpochDoNotCount() {
+        openPbft();
+        reports(0, 10, 12, change(12, 1));
+        on(new ClientEvent.EpochBegan(cluster.config(), cluster.clientSealer(0)));
+        assertThat(sent).containsExactly("HOLD 10 to all");
+        reports(1, 10, 12, change(12, 1));
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void aReplicaGetsOnlySoMuchOfTheClientsMemoryAndTheOldestWatchesComeFirst() {
+        openPbft();
+        Change large = new Change(at(12), key(1), Optional.of(Bytes.wrap(new byte[1 << 20])));
+        Report report = new Report(at(10), List.of(large), at(12), at(12));
+        for (int ticket = 8; ticket > 1; ticket--) {
+            watch(ticket);
+            answers(0, ticket, report);
+        }
+        answers(0, 1, report);
+
+        answers(1, 8, report);
+        assertThat(outcomes).isEmpty();
+        answers(1, 1, report);
+        assertThat(outcomes).containsExactly(told(12, large));
+    }
+
+    private void watch(long ticket) {
+        on(new ClientEvent.Watch(ticket, RANGE, Optional.of(at(10)), Duration.ofHours(1)));
+    }
+
+    private void reports(int replica, long since, long position, Change... changes) {
+        answers(replica, new Report(at(since), List.of(changes), at(position), at(position)));
+    }
+
+    private void answers(int replica, WatchReply.Content content) {
+        answers(replica, 1, content);
+    }
+
+    private void answers(int replica, long ticket, WatchReply.Content content) {
+        WatchReply reply = new WatchReply(new ReplicaId(replica), new RequestId(SELF, 7, ticket), content);
+        on(new ClientEvent.WatchReplyReceived(cluster.replicaSealer(replica).seal(reply)));
+    }
+
+    private void retries(int count) {
+        for (int i = 0; i < count; i++) {
+            on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH, 1)));
+        }
+    }
+
+    private void on(ClientEvent event) {
+        sent.clear();
+        for (ClientEffect effect : client.handle(event)) {
+            if (effect instanceof ClientEffect.Send send && send.message().message() instanceof Watch watch) {
+                sent.add(watch.kind() + " " + watch.after().value() + " to "
+                        + send.to().value());
+            } else if (effect instanceof ClientEffect.SendToAll send
+                    && send.message().message() instanceof Watch watch) {
+                sent.add(watch.kind() + " " + watch.after().value() + " to all");
+            } else if (effect instanceof ClientEffect.Watched
+                    || effect instanceof ClientEffect.Complete
+                    || effect instanceof ClientEffect.Fail) {
+                outcomes.add(effect);
+            }
+        }
+    }
+
+    private static ClientEffect told(long position, Change... changes) {
+        return new ClientEffect.Watched(1, new MapChanges(List.of(changes), at(position), false));
+    }
+
+    private static ClientEffect gap(long position) {
+        return new ClientEffect.Watched(1, new MapChanges(List.of(), at(position), true));
+    }
+
+    private static Change change(long at, int key) {
+        return new Change(at(at), key(key), Optional.empty());
+    }
+
+    private static Bytes key(int number) {
+        return Bytes.wrap(new byte[] {(byte) number});
+    }
+
+    private static SequenceNumber at(long value) {
+        return new SequenceNumber(value);
+    }
+}
