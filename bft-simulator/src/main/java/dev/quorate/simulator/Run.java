@@ -76,6 +76,8 @@ final class Run {
             complain(this::uneven);
         } else if (!convalescentsRecover()) {
             complain(this::unrecovered);
+        } else if (!watchersCatchUp()) {
+            complain(() -> "watchers were not told in the end what these replicas have executed: " + standings());
         } else if (plan.hasStrategies() || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
             cluster.stopLiars();
             injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
@@ -117,6 +119,18 @@ final class Run {
         return runUntil(
                 world.now() + patience(),
                 () -> cluster.convalescents().stream().allMatch(replica -> hasRecovered(replica, stable)));
+    }
+
+    /** Watchers learn of all that the correct replicas have executed, or of a gap. Then they stop. */
+    private boolean watchersCatchUp() {
+        SequenceNumber executed = new SequenceNumber(
+                Math.max(0, core().stream().mapToLong(this::executed).min().orElse(0)));
+        BooleanSupplier areTold =
+                () -> cluster.activeClients().stream().allMatch(client -> client.hasWatchedUpTo(executed));
+        boolean caughtUp = runUntil(world.now() + patience(), areTold)
+                || (cluster.dismissStrandedClients() && areTold.getAsBoolean());
+        cluster.stopWatchers();
+        return caughtUp;
     }
 
     private static boolean hasRecovered(SimReplica replica, SequenceNumber stable) {

@@ -12,6 +12,7 @@ import dev.quorate.simulator.node.LargeState;
 import dev.quorate.simulator.node.PaddedResults;
 import dev.quorate.simulator.node.ServiceOnMap;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Wraps the service of a simulation as the plan of a run says. */
@@ -35,9 +36,18 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
 
     /** Makes the service whose map the checkers expect; empty unless clients ask for proofs. */
     Optional<Supplier<MapService>> proven() {
+        return withWholeMap(MapPlan::proofs);
+    }
+
+    /** The same; empty unless clients watch. */
+    Optional<Supplier<MapService>> watched() {
+        return withWholeMap(MapPlan::watches);
+    }
+
+    private Optional<Supplier<MapService>> withWholeMap(Predicate<MapPlan> isNeeded) {
         return plan.service()
                 .map()
-                .filter(MapPlan::proofs)
+                .filter(isNeeded)
                 .flatMap(MapPlan::shape)
                 .map(shape -> () -> ServiceOnMap.of(shape, services.get(), this::padded, false));
     }

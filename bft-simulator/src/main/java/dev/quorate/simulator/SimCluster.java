@@ -19,6 +19,7 @@ import dev.quorate.simulator.byzantine.ProposeMuch;
 import dev.quorate.simulator.byzantine.StaleProofs;
 import dev.quorate.simulator.byzantine.StaleReads;
 import dev.quorate.simulator.byzantine.Twins;
+import dev.quorate.simulator.byzantine.WatchLies;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.MapPlan;
@@ -190,6 +191,10 @@ final class SimCluster implements Operator.Machines {
                 .count();
     }
 
+    void stopWatchers() {
+        clients.forEach(SimClient::stopWatching);
+    }
+
     /** Stops waiting for each client that knows no correct member any more. Returns whether there was one. */
     boolean dismissStrandedClients() {
         List<SimClient> stranded = activeClients.stream()
@@ -308,6 +313,9 @@ final class SimCluster implements Operator.Machines {
         if (plan.service().map().filter(MapPlan::proofs).isPresent()) {
             behaviours.add(new StaleProofs());
         }
+        if (plan.service().map().filter(MapPlan::watches).isPresent()) {
+            behaviours.add(new WatchLies(world.seed().stream("lies to watches", id.value())));
+        }
         if (plan.hasLargeRequests()) {
             behaviours.add(new ProposeMuch());
         }
@@ -356,6 +364,11 @@ final class SimCluster implements Operator.Machines {
         if (id.value() < plan.clients().size()) {
             SimClient client = new SimClient(world, id, plan.clients().get(id.value()), generator, reads);
             plan.service().map().filter(MapPlan::proofs).flatMap(MapPlan::shape).ifPresent(client::askForProofs);
+            plan.service()
+                    .map()
+                    .filter(MapPlan::watches)
+                    .flatMap(MapPlan::shape)
+                    .ifPresent(client::watch);
             clients.add(client);
             world.network().attach(client.peer(), client);
             return;

@@ -17,6 +17,7 @@ import dev.quorate.simulator.check.ReplayChecker;
 import dev.quorate.simulator.check.ServiceModel;
 import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.check.WatchesChecker;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.fault.Hardships;
 import dev.quorate.simulator.fault.MapRuns;
@@ -68,6 +69,7 @@ public final class Simulation {
     private boolean manyChanges;
     private boolean mild;
     private boolean onMap;
+    private boolean watches;
     private String signatureScheme = SimulatedSignatures.NAME;
     private Reduction reduction = Reduction.NONE;
     private CoreFactory cores = CoreFactory.PRODUCTION;
@@ -182,6 +184,12 @@ public final class Simulation {
         return this;
     }
 
+    /** The same as {@link #onMap}, and correct clients also watch ranges of the map. No other run has watches. */
+    public Simulation withWatches() {
+        this.watches = true;
+        return onMap();
+    }
+
     /** The signature scheme: {@link SimulatedSignatures} unless said otherwise, which is far faster than a real one. */
     public Simulation signatures(String scheme) {
         this.signatureScheme = scheme;
@@ -221,7 +229,7 @@ public final class Simulation {
         boolean hasMap = isCommand
                 ? onMap || (!mild && MapRuns.isDrawn(new Seed(seed), plan))
                 : services.get() instanceof MapService;
-        return reduction.apply(hasMap ? MapRuns.add(new Seed(seed), plan, isCommand, mild) : plan);
+        return reduction.apply(hasMap ? MapRuns.add(new Seed(seed), plan, isCommand, mild, watches) : plan);
     }
 
     /** Runs one seed. */
@@ -297,6 +305,7 @@ public final class Simulation {
         List<Checker> checkers = new ArrayList<>(Invariants.of(world.members().config(), correct));
         checkers.add(new CallOrderChecker(isFastRead));
         wrapped.proven().ifPresent(proven -> checkers.add(new ProofsChecker(proven, plan.limits(), isFastRead)));
+        wrapped.watched().ifPresent(watched -> checkers.add(new WatchesChecker(watched, plan.limits())));
         checkers.add(new ReplayChecker(faultless, plan.limits(), words));
         if (keys.isPresent() && (plan.byzantineClients() + plan.newClients() == 0 || faultyOperations.isPresent())) {
             checkers.add(new LinearizabilityChecker<>(
@@ -350,7 +359,7 @@ public final class Simulation {
             command.append(" --mild");
         }
         if (onMap) {
-            command.append(" --map");
+            command.append(watches ? " --watches" : " --map");
         }
         if (!plan.signatureScheme().equals(SimulatedSignatures.NAME)) {
             command.append(" --signatures ").append(plan.signatureScheme());

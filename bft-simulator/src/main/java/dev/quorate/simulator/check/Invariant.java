@@ -23,6 +23,7 @@ public enum Invariant {
     MEMORY,
     WHOLE_MAPS,
     TRUE_PROOFS,
+    TRUE_WATCHES,
 
     // Evidence
     MAKES_VALID,

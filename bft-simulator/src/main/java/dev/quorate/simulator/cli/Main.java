@@ -67,6 +67,9 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--map", description = "Run the service on a map in every run, not only in some.")
     private boolean map;
 
+    @Option(names = "--watches", description = "As --map, and clients also watch ranges of the map.")
+    private boolean watches;
+
     @Option(
             names = "--signatures",
             paramLabel = "SCHEME",
@@ -175,6 +178,9 @@ public final class Main implements Callable<Integer> {
         }
         if (map) {
             simulation.onMap();
+        }
+        if (watches) {
+            simulation.withWatches();
         }
         return replicas == null ? simulation : simulation.replicas(replicas);
     }

@@ -46,18 +46,19 @@ public final class MapRuns {
      *
      * @param builtInService whether the run has the simulator's own service, and not a user's that has a map
      * @param mild whether to add no faults
+     * @param watches whether clients watch the map
      */
-    public static RunPlan add(Seed seed, RunPlan plan, boolean builtInService, boolean mild) {
+    public static RunPlan add(Seed seed, RunPlan plan, boolean builtInService, boolean mild, boolean watches) {
         Optional<ServiceOnMap.Shape> shape = builtInService ? Optional.of(shape(seed, plan)) : Optional.empty();
         return mild || plan.faultPhaseNanos() == 0
                 ? plan.with(
                         plan.limits(),
                         plan.healed(),
                         plan.clients(),
-                        plan.service().on(new MapPlan(shape, List.of(), false)),
+                        plan.service().on(new MapPlan(shape, List.of(), false, watches)),
                         plan.faulty(),
                         plan.faults())
-                : new MapRuns(seed, plan).draw(shape);
+                : new MapRuns(seed, plan).draw(shape, watches);
     }
 
     /** From 150 keys on, the tree has three levels. Runs with strategies are long, so their maps are small. */
@@ -72,7 +73,7 @@ public final class MapRuns {
         return new ServiceOnMap.Shape(holdsRegisters, keys, largest);
     }
 
-    private RunPlan draw(Optional<ServiceOnMap.Shape> shape) {
+    private RunPlan draw(Optional<ServiceOnMap.Shape> shape, boolean watches) {
         faulty.replaceAll(this::lyingAboutNodes);
         Limits limits = laggard() ? plan.limits().with(Limit.HISTORY_BYTES, 0) : plan.limits();
         crashesAtCheckpoints();
@@ -82,7 +83,7 @@ public final class MapRuns {
                 limits,
                 plan.healed(),
                 plan.clients(),
-                plan.service().on(new MapPlan(shape, inMemory(), proofs)),
+                plan.service().on(new MapPlan(shape, inMemory(), proofs, watches)),
                 faulty,
                 faults);
     }

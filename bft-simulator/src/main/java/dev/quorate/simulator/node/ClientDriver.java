@@ -2,6 +2,7 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
@@ -17,6 +18,7 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.wire.Peer;
@@ -62,6 +64,9 @@ public final class ClientDriver {
     public interface Listener {
         /** {@code result} is empty if the client gave up. */
         void ended(long ticket, Optional<Result> result);
+
+        /** A watch has ended with an answer. */
+        default void watched(long ticket, MapChanges told) {}
     }
 
     /** A new session; its id has to be higher than that of every earlier session of this client. */
@@ -136,6 +141,15 @@ public final class ClientDriver {
         handle(new ClientEvent.Prove(ticket, query, Optional.empty()));
     }
 
+    void watch(ClientEvent.Watch watch) {
+        notForService.add(watch.ticket());
+        handle(watch);
+    }
+
+    void cancelWatch(long ticket) {
+        handle(new ClientEvent.CancelWatch(ticket));
+    }
+
     /** The configuration that the client knows. */
     public ClusterConfig config() {
         return config;
@@ -154,6 +168,7 @@ public final class ClientDriver {
             case REPLY -> receive(message.as(Reply.class));
             case READ_REPLY -> handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
             case PROOF_REPLY -> handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
+            case WATCH_REPLY -> handle(new ClientEvent.WatchReplyReceived(message.as(WatchReply.class)));
             case HANDOVER -> follow(message.as(Handover.class));
             default -> {} // An INSPECTION is none of the protocol's business.
         }
@@ -248,6 +263,11 @@ public final class ClientDriver {
                         world.now(), client, session, complete.ticket(), complete.result(), requestAnswered(event)));
             }
             listener.ended(complete.ticket(), Optional.of(complete.result()));
+        } else if (effect instanceof ClientEffect.Watched watched) {
+            MapChanges told = watched.changes();
+            String news = told.changes().isEmpty() ? "nothing" : "changes";
+            world.coverage().count("watch reports " + (told.hasGap() ? "a gap" : news));
+            listener.watched(watched.ticket(), told);
         } else if (effect instanceof ClientEffect.Fail fail) {
             world.coverage().count("invocation fails: " + fail.reason());
             giveUp(fail.ticket());

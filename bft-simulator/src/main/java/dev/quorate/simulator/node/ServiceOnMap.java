@@ -1,6 +1,7 @@
 package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -53,7 +54,7 @@ public class ServiceOnMap extends MapService {
             return new Shape(holdsRegisters, 0, 0);
         }
 
-        /** A key or a range that a client may want proven. */
+        /** A key or a range that a client may want proven, or watch. */
         public ProofQuery randomQuery(Randomness random) {
             int number = random.below(ballastKeys + 1);
             return switch (random.below(4)) {
@@ -105,6 +106,11 @@ public class ServiceOnMap extends MapService {
 
     @Override
     protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
+        return true;
+    }
+
+    @Override
+    protected boolean mayWatch(ClientId client, KeyRange range, StateMap state) {
         return true;
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.RequestId;
@@ -54,6 +55,8 @@ public final class SimClient implements SimNetwork.Node {
     /** The map of which it asks for proofs; empty if it asks for none. */
     private Optional<ServiceOnMap.Shape> proven = Optional.empty();
 
+    private Optional<SimWatcher> watcher = Optional.empty();
+
     /** @param reads which operations it does not have ordered */
     public SimClient(World world, ClientId id, ClientPlan plan, OperationGenerator generator, Predicate<Bytes> reads) {
         this.world = world;
@@ -87,8 +90,29 @@ public final class SimClient implements SimNetwork.Node {
         proven = Optional.of(shape);
     }
 
+    /** It also watches a map with this shape, from its start on. */
+    public void watch(ServiceOnMap.Shape shape) {
+        watcher = Optional.of(new SimWatcher(world, id, shape));
+    }
+
+    /** Whether all of its watches, if it has any, have got as far as this position. */
+    public boolean hasWatchedUpTo(SequenceNumber position) {
+        return watcher.map(own -> own.hasReached(position)).orElse(true);
+    }
+
+    public void stopWatching() {
+        watcher.ifPresent(SimWatcher::stop);
+        watcher = Optional.empty();
+    }
+
+    /** The driver of one of its sessions. All of them know the same configuration. */
+    private Optional<ClientDriver> anyDriver() {
+        return sessions.stream().findFirst().map(SimSession::driver).or(() -> watcher.map(SimWatcher::driver));
+    }
+
     /** Begins. */
     public void start() {
+        watcher.ifPresent(SimWatcher::start);
         for (int i = 0; i < plan.concurrentSessions(); i++) {
             world.scheduler().after(random.between(0, plan.maxThinkNanos()), this::openNext);
         }
@@ -142,7 +166,7 @@ public final class SimClient implements SimNetwork.Node {
 
     /** The configuration that it knows; empty while it has no session. */
     public Optional<ClusterConfig> config() {
-        return sessions.stream().findFirst().map(session -> session.driver().config());
+        return anyDriver().map(ClientDriver::config);
     }
 
     /** How many of its invocations have not ended. */
@@ -184,12 +208,11 @@ public final class SimClient implements SimNetwork.Node {
 
     @Override
     public void receive(Packet packet, long sentAtNanos) {
-        // All sessions of a client validate alike.
-        if (sessions.isEmpty()) {
+        if (anyDriver().isEmpty()) {
             world.network().lose(packet, peer, "the client has no session");
             return;
         }
-        Validation validation = sessions.get(0).driver().validate(packet);
+        Validation validation = anyDriver().orElseThrow().validate(packet);
         world.journal()
                 .add(new SimEvent.Delivered(world.now(), sentAtNanos, packet.from(), peer, packet.frame(), validation));
         if (!(validation instanceof Validation.Accepted accepted)) {
@@ -198,6 +221,7 @@ public final class SimClient implements SimNetwork.Node {
         if (accepted.message().message() instanceof Handover) {
             remember(accepted.message().as(Handover.class));
         }
+        watcher.ifPresent(own -> own.driver().take(accepted.message()));
         for (SimSession session : List.copyOf(sessions)) {
             session.driver().take(accepted.message());
             if (accepted.message().message() instanceof Handover && plan.callsAtEpochEnds()) {
@@ -232,6 +256,7 @@ public final class SimClient implements SimNetwork.Node {
     private void tell(Peer other, Function<ReplicaId, ClientEvent> news) {
         if (isAttentive()) {
             List.copyOf(sessions).forEach(session -> session.driver().tell(other, news));
+            watcher.ifPresent(own -> own.driver().tell(other, news));
         }
     }
 

@@ -1,0 +1,139 @@
+package dev.quorate.simulator.check;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limits;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.MapChanges.Change;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.execution.ServiceRunner;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * What a correct client is told by a watch is the true history of its range, or a gap. The truth comes from comparing the states of
+ * a replay, and not from the library's record of changes. The service must allow every watch.
+ */
+public final class WatchesChecker implements Checker {
+    private record Call(ClientId client, long session, long ticket) {}
+
+    private record Told(ClientId client, KeyRange range, SequenceNumber after, MapChanges changes) {}
+
+    private final Supplier<MapService> services;
+    private final Limits limits;
+    private final NavigableMap<SequenceNumber, List<Operation>> batches = new TreeMap<>();
+
+    /** Looked up only, never iterated over. */
+    private final Map<Call, ClientEvent.Watch> open = new HashMap<>();
+
+    private final List<Told> answers = new ArrayList<>();
+
+    /** @param services makes a service in its initial state */
+    public WatchesChecker(Supplier<MapService> services, Limits limits) {
+        this.services = services;
+        this.limits = limits;
+        batches.put(SequenceNumber.ZERO, List.of());
+    }
+
+    @Override
+    public Optional<Violation> observe(Observation observation) {
+        if (observation instanceof Observation.Executed batch) {
+            batches.putIfAbsent(batch.sequenceNumber(), batch.given());
+        } else if (observation instanceof Observation.ClientHandled step) {
+            if (step.event() instanceof ClientEvent.Watch watch) {
+                open.put(new Call(step.client(), step.session(), watch.ticket()), watch);
+            }
+            return step.effects().stream()
+                    .flatMap(effect -> judge(step, effect).stream())
+                    .findFirst();
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Violation> judge(Observation.ClientHandled step, ClientEffect effect) {
+        if (effect instanceof ClientEffect.Complete done
+                && open.containsKey(new Call(step.client(), step.session(), done.ticket()))) {
+            return Optional.of(Invariant.TRUE_WATCHES.violated(step.client() + " believes that a watch is refused."));
+        } else if (effect instanceof ClientEffect.Watched watched) {
+            ClientEvent.Watch watch = open.remove(new Call(step.client(), step.session(), watched.ticket()));
+            SequenceNumber position = watched.changes().position();
+            Told told = new Told(step.client(), watch.range(), watch.after().orElse(position), watched.changes());
+            if (position.isAfter(batches.lastKey()) || told.after().isAfter(position)) {
+                return Optional.of(
+                        violation(told, "the position " + position + ", while the cluster is at " + batches.lastKey()));
+            } else if (!watched.changes().hasGap()) {
+                answers.add(told);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Replays all batches, and compares each answer with the states at its positions. */
+    @Override
+    public Optional<Violation> finish() {
+        MapService service = services.get();
+        ServiceRunner runner = new ServiceRunner(service, limits);
+        Map<Bytes, Bytes> before = new TreeMap<>();
+        for (Map.Entry<SequenceNumber, List<Operation>> batch : batches.entrySet()) {
+            SequenceNumber at = batch.getKey();
+            runner.execute(new Effect.Execute(at, batch.getValue()), first -> {});
+            Map<Bytes, Bytes> now = new TreeMap<>();
+            service.state().range(Bytes.EMPTY, Optional.empty()).forEach(entry -> now.put(entry.key(), entry.value()));
+            List<Change> differences = differences(at, before, now);
+            for (Told told : answers) {
+                Optional<String> flaw = flawOf(told, at, differences, now);
+                if (flaw.isPresent()) {
+                    return Optional.of(violation(told, flaw.get()));
+                }
+            }
+            before = now;
+        }
+        return Optional.empty();
+    }
+
+    private static List<Change> differences(SequenceNumber at, Map<Bytes, Bytes> before, Map<Bytes, Bytes> now) {
+        TreeSet<Bytes> keys = new TreeSet<>(before.keySet());
+        keys.addAll(now.keySet());
+        return keys.stream()
+                .map(key -> new Change(at, key, Optional.ofNullable(now.get(key))))
+                .filter(change -> !change.value().equals(Optional.ofNullable(before.get(change.key()))))
+                .toList();
+    }
+
+    /** A write may leave a key as it was, so an answer may have more changes than the states show. */
+    private static Optional<String> flawOf(
+            Told told, SequenceNumber at, List<Change> differences, Map<Bytes, Bytes> now) {
+        boolean covers = at.isAfter(told.after()) && !at.isAfter(told.changes().position());
+        List<Change> claimed = told.changes().changes().stream()
+                .filter(change -> change.position().equals(at))
+                .toList();
+        return claimed.stream()
+                .filter(change -> !covers
+                        || !told.range().contains(change.key())
+                        || !change.value().equals(Optional.ofNullable(now.get(change.key()))))
+                .map(change -> "a false change of " + change.key() + " at " + at)
+                .findFirst()
+                .or(() -> differences.stream()
+                        .filter(change -> covers && told.range().contains(change.key()) && !claimed.contains(change))
+                        .map(change -> "nothing of the change of " + change.key() + " at " + at)
+                        .findFirst());
+    }
+
+    private static Violation violation(Told told, String what) {
+        return Invariant.TRUE_WATCHES.violated(
+                told.client() + " watched " + told.range() + " after " + told.after() + ", and was told " + what + ".");
+    }
+}
