@@ -1,6 +1,7 @@
 package dev.quorate.sample.kv;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -100,6 +101,16 @@ public final class KeyValueStore extends MapService {
     protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException {
         if (state.get(KvLayout.LAST_REMOVAL).isEmpty()) {
             throw new OperationRefusedException("not all entries are in the map yet");
+        }
+        return true;
+    }
+
+    /** Every client may watch every key. The map shows all changes only once the store has migrated. */
+    @Override
+    protected boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
+        if (!isMigrated()) {
+            throw new OperationRefusedException(
+                    "this store keeps its entries in the heap, where they cannot be watched: run kv migrate first");
         }
         return true;
     }

@@ -4,7 +4,10 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Applied;
@@ -16,6 +19,7 @@ import dev.quorate.sample.kv.KvResult.Refused;
 import dev.quorate.sample.kv.KvResult.Value;
 import dev.quorate.sample.kv.layout.KvLayout;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -114,6 +118,35 @@ public final class KvClient implements AutoCloseable {
     private static Throwable explained(Throwable refusal, boolean isOfTheStore) {
         String hint = isOfTheStore ? ". A store that an earlier release made needs kv migrate first" : "";
         return new KvException("the replicas refuse the proof: " + refusal.getMessage() + hint, refusal);
+    }
+
+    /** A position from which to watch a range of keys: see {@link BftClient#watch(KeyRange)}. */
+    public CompletableFuture<MapChanges> watch(KeyRange keys) {
+        return client.watch(inMap(keys));
+    }
+
+    /** Waits for changes in a range of keys: see {@link BftClient#watch(KeyRange, SequenceNumber, Duration)}. */
+    public CompletableFuture<MapChanges> watch(KeyRange keys, SequenceNumber after, Duration wait) {
+        CompletableFuture<MapChanges> ofMap = client.watch(inMap(keys), after, wait);
+        CompletableFuture<MapChanges> ofStore = ofMap.thenApply(KvClient::ofStore);
+        CompletableFuture<MapChanges> unused = ofStore.whenComplete((told, failure) -> ofMap.cancel(false));
+        return ofStore;
+    }
+
+    private static KeyRange inMap(KeyRange keys) {
+        return new KeyRange(KvLayout.key(keys.from()), keys.to().map(KvLayout::key));
+    }
+
+    private static MapChanges ofStore(MapChanges told) {
+        List<MapChanges.Change> changes = told.changes().stream()
+                .map(change -> new MapChanges.Change(
+                        change.position(),
+                        KvLayout.userKey(change.key())
+                                .orElseThrow(() -> new KvException(
+                                        "the cluster reports a foreign key; does it run another service?")),
+                        change.value().map(KvLayout::userValue)))
+                .toList();
+        return new MapChanges(changes, told.position(), told.hasGap());
     }
 
     /** How many keys there are. */

@@ -43,12 +43,27 @@ final class ClientOptions {
     @Option(names = "--hex", description = "Keys and values are given and shown in hexadecimal digits.")
     private boolean hex;
 
+    /** What a command does with its connection. */
+    @FunctionalInterface
+    interface Use<T> {
+        T with(KvClient kv) throws InterruptedException;
+    }
+
     /** Connects if need be, and has one thing done. */
     <T> T call(Function<KvClient, CompletableFuture<T>> operation) throws IOException, InterruptedException {
+        return use(kv -> await(operation.apply(kv)));
+    }
+
+    /** The client gives up by itself after the timeout, and then knows more about why. */
+    <T> T await(CompletableFuture<T> result) throws InterruptedException {
+        return KvClient.await(result, timeout.plus(GRACE));
+    }
+
+    /** Connects if need be, for as long as {@code work} takes. */
+    <T> T use(Use<T> work) throws IOException, InterruptedException {
         ClusterConfig config = Connections.withTimeout(key.config(spec), timeout);
         try (ClientKey.Lease client = key.lease(config)) {
-            // The client gives up by itself after the timeout, and then knows more about why.
-            T result = KvClient.await(operation.apply(new KvClient(client.bft())), timeout.plus(GRACE));
+            T result = work.with(new KvClient(client.bft()));
             if (!client.isShared()) { // Whoever shares it warns only once.
                 new WrongAnswers().warn(spec, client.bft());
             }

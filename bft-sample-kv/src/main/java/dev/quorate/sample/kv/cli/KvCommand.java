@@ -66,6 +66,7 @@ final class KvCommand extends KvProgram implements Runnable {
             DeleteCommand.class,
             CasCommand.class,
             ScanCommand.class,
+            WatchCommand.class,
             CheckProofCommand.class,
             SizeCommand.class,
             ShellCommand.class,

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class Cli {
     /** The commands that wait for a cluster, by default for no more than seconds. */
     private static final Set<String> WITH_TIMEOUT =
-            Set.of("put", "get", "delete", "cas", "scan", "size", "status", "workload", "bench", "migrate");
+            Set.of("put", "get", "delete", "cas", "scan", "size", "status", "workload", "bench", "migrate", "watch");
 
     private Cli() {}
 
