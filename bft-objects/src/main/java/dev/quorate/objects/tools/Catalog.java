@@ -7,6 +7,7 @@ import dev.quorate.objects.tools.ToolboxState.Account;
 import dev.quorate.objects.tools.ToolboxState.Charge;
 import dev.quorate.objects.tools.ToolboxState.EntryKey;
 import dev.quorate.objects.tools.ToolboxState.Header;
+import dev.quorate.objects.tools.ToolboxState.Restriction;
 import dev.quorate.objects.tools.ToolboxState.Usage;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class Catalog {
     }
 
     boolean permits(int client, ObjectId id, Optional<Header> header, Permission permission) {
-        Optional<List<Grant>> grants = header.flatMap(Header::grants);
+        Optional<List<Grant>> grants = header.flatMap(Header::restriction).map(Restriction::grants);
         if (rules.isAdministrator(client)) {
             return true;
         } else if (grants.isEmpty()) {
@@ -80,7 +81,7 @@ final class Catalog {
     /** Everybody may clear what is open to everybody, as they could entry by entry. */
     void requireMayClear(int client, ObjectId id) {
         if (rules.teamOf(id.name()).isPresent()
-                || state.headers.get(id).flatMap(Header::grants).isPresent()) {
+                || state.headers.get(id).flatMap(Header::restriction).isPresent()) {
             requireControl(client, id);
         }
     }
@@ -93,7 +94,7 @@ final class Catalog {
         require(client, id, permission);
         Header header = state.headers.get(id).orElse(null);
         if (header == null) {
-            header = new Header(use.count(), use.type(), client, Optional.empty(), Optional.empty());
+            header = new Header(use.count(), use.type(), client, Optional.empty(), false);
             state.headers.put(id, header);
         } else if (header.count() != use.count()) {
             throw new Refusal(
@@ -114,25 +115,32 @@ final class Catalog {
         Optional<Header> fixed = before.filter(header -> !isEmpty(id));
         String type = fixed.map(Header::type).orElse(use.type());
         long bytes = Arguments.bytes(type) + (long) GRANT_BYTES * grants.size();
-        Charge pin = charge(new Account(client, false), id, bytes, before.flatMap(Header::pin));
+        Charge charge = charge(
+                new Account(client, false),
+                id,
+                bytes,
+                before.flatMap(Header::restriction).map(Restriction::charge));
         int count = fixed.map(Header::count).orElse(use.count());
-        state.headers.put(id, new Header(count, type, client, Optional.of(grants), Optional.of(pin)));
+        state.headers.put(id, new Header(count, type, client, Optional.of(new Restriction(grants, charge)), true));
     }
 
     /** Lets the object end when it is empty. It stays restricted until then. */
     void unpin(ObjectId id) {
-        state.headers.get(id).ifPresent(header -> {
-            header.pin().ifPresent(this::refund);
-            state.headers.put(
-                    id, new Header(header.count(), header.type(), header.owner(), header.grants(), Optional.empty()));
-        });
+        state.headers
+                .get(id)
+                .ifPresent(header -> state.headers.put(
+                        id, new Header(header.count(), header.type(), header.owner(), header.restriction(), false)));
     }
 
     /** Every call that removes something ends with this. */
     void removeIfUnused(ObjectId id) {
-        if (isEmpty(id) && state.headers.get(id).flatMap(Header::pin).isEmpty()) {
-            state.headers.remove(id);
-        }
+        state.headers
+                .get(id)
+                .filter(header -> !header.isPinned() && isEmpty(id))
+                .ifPresent(header -> {
+                    header.restriction().map(Restriction::charge).ifPresent(this::refund);
+                    state.headers.remove(id);
+                });
     }
 
     private boolean isEmpty(ObjectId id) {

@@ -11,11 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A watch for a thread that also waits for other things. It reports a gap when it has begun, and after a passing failure: the
- * thread then reads what it waits for. For one thread.
+ * A watch for a thread that also waits for other things. It reports a gap when it has begun, and after a failure: the thread
+ * then reads what it waits for. That call explains a missing permission. It also keeps waiting possible without watches, as with too
+ * many of them, or with a service that wraps the Toolbox. For one thread.
  */
 final class Feed<K, V> implements AutoCloseable {
-    /** The pause after a passing failure. */
+    /** The pause after a failure. */
     static final Duration RETRY = Duration.ofMillis(500);
 
     private static final Duration WAIT = Duration.ofHours(1);
@@ -46,14 +47,26 @@ final class Feed<K, V> implements AutoCloseable {
     /** Asks the replicas, unless that is under way. When the future has ended, {@link #take} has something. */
     CompletableFuture<?> ask() {
         if (pending == null) {
-            pending = hasBegun()
-                    ? watch.nextAsync(WAIT)
-                    : entries.watchAsync(caller.client(), span).thenApply(begun -> {
-                        watch = begun;
-                        return gap();
-                    });
+            try {
+                pending = hasBegun() ? watch.nextAsync(WAIT) : begin();
+            } catch (UnsupportedOperationException e) {
+                pending = gapAfterPause(); // A program's own BftClient may be older than watches.
+            }
         }
         return pending;
+    }
+
+    private CompletableFuture<Changes<K, V>> begin() {
+        return entries.watchAsync(caller.client(), span).thenApply(begun -> {
+            watch = begun;
+            return gap();
+        });
+    }
+
+    private CompletableFuture<Changes<K, V>> gapAfterPause() {
+        CompletableFuture<Changes<K, V>> later = new CompletableFuture<>();
+        caller.waiter().later(RETRY.toNanos(), () -> later.complete(gap()));
+        return later;
     }
 
     boolean isAsking() {
@@ -70,12 +83,10 @@ final class Feed<K, V> implements AutoCloseable {
         try {
             return Optional.of(Caller.join(answered));
         } catch (InvocationException e) {
-            if (!Caller.isPassing(e)) {
+            if (e.reason() == InvocationException.Reason.CLOSED) {
                 throw e;
             }
-            CompletableFuture<Changes<K, V>> afterPause = new CompletableFuture<>();
-            caller.waiter().later(RETRY.toNanos(), () -> afterPause.complete(gap()));
-            pending = afterPause;
+            pending = gapAfterPause();
             return Optional.empty();
         }
     }

@@ -62,9 +62,8 @@ final class Line {
                         WorkQueue.reject(caller, use.id(), ticket, e);
                     } else if (!Caller.isPassing(e) || Waiter.nanos(wait) == 0) {
                         throw e;
-                    } else {
-                        waiter.pauseUntil(Math.min(deadline, waiter.deadline(Feed.RETRY)));
                     }
+                    waiter.pauseUntil(Math.min(deadline, waiter.deadline(Feed.RETRY)));
                     if (waiter.now() >= deadline) {
                         return Optional.empty();
                     }

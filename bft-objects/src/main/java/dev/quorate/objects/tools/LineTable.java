@@ -4,7 +4,6 @@ import static dev.quorate.objects.tools.ToolboxState.each;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.objects.Span;
-import dev.quorate.objects.StoredSet;
 import dev.quorate.objects.tools.ObjectId.Kind;
 import dev.quorate.objects.tools.ToolboxCalls.Fate;
 import dev.quorate.objects.tools.ToolboxCalls.Holders;
@@ -12,7 +11,6 @@ import dev.quorate.objects.tools.ToolboxCalls.Turn;
 import dev.quorate.objects.tools.ToolboxCalls.Wish;
 import dev.quorate.objects.tools.ToolboxState.Account;
 import dev.quorate.objects.tools.ToolboxState.Charge;
-import dev.quorate.objects.tools.ToolboxState.Content;
 import dev.quorate.objects.tools.ToolboxState.Due;
 import dev.quorate.objects.tools.ToolboxState.Expiry;
 import dev.quorate.objects.tools.ToolboxState.Header;
@@ -38,27 +36,27 @@ final class LineTable {
     private static final int STEP = 32;
 
     private final ToolboxState state;
-    private final ValueTable values;
+    private final ItemTable items;
     private final ObjectId id;
     private final Instant now;
     private final LineState before;
     private long held;
     private long waiting;
-    private long free;
-    private long rejected;
     private long lastPlace;
 
     LineTable(ToolboxState state, ObjectId id, Instant now) {
         this.state = state;
-        this.values = new ValueTable(state, true);
         this.id = id;
         this.now = now;
         this.before = state.lines.get(id).orElse(LineState.EMPTY);
         this.held = before.held();
         this.waiting = before.waiting();
-        this.free = before.free();
-        this.rejected = before.rejected();
+        this.items = new ItemTable(state, id, before);
         this.lastPlace = before.lastPlace();
+    }
+
+    ItemTable items() {
+        return items;
     }
 
     // --- calls
@@ -84,9 +82,7 @@ final class LineTable {
         }
         return new Turn(
                 ticket.fencing(),
-                ticket.item() == 0
-                        ? Optional.empty()
-                        : state.items.get(new Slot(id, ticket.item())).map(values::read),
+                ticket.item() == 0 ? Optional.empty() : Optional.of(items.read(ticket.item())),
                 key.client(),
                 asked.place(),
                 save(),
@@ -122,40 +118,6 @@ final class LineTable {
         return new Holders(page, 0, totals, now);
     }
 
-    void enqueue(Content item) {
-        Slot slot = new Slot(id, item.version());
-        state.items.put(slot, item);
-        state.freeItems.add(slot);
-        free++;
-    }
-
-    /** Returns some rejected items to their places, or deletes them. Returns how many. */
-    int takeRejected(boolean retries) {
-        int count = take(state.rejectedItems, retries);
-        rejected -= count;
-        return count;
-    }
-
-    /** Deletes some items that nobody holds, and returns whether that was all. */
-    boolean clear() {
-        int count = take(state.freeItems, false);
-        free -= count;
-        return count == 0 && takeRejected(false) == 0;
-    }
-
-    private int take(StoredSet<Slot> from, boolean frees) {
-        int count = 0;
-        long bytes = 0;
-        for (Slot slot : each(from.elements(Slot.after(id, 0)))) {
-            from.remove(slot);
-            bytes += dispose(slot, frees ? Fate.RETURNED : Fate.DONE);
-            if (++count == Arguments.MAX_PAGE || bytes >= ValueTable.STEP_BYTES) {
-                break;
-            }
-        }
-        return count;
-    }
-
     /** Adds a lease of the earlier release. */
     void adopt(TicketKey key, String holder, long fencing, long item, Instant until) {
         lastPlace++;
@@ -188,12 +150,12 @@ final class LineTable {
                 ? Optional.of(now)
                 : firstExpiry().map(first -> first.getKey().until());
         long firstPlace = firstWaiter().map(first -> first.getKey().number()).orElse(0L);
-        LineState totals = new LineState(held, waiting, free, rejected, firstPlace, lastPlace, due);
+        LineState totals = new LineState(held, waiting, items.free(), items.rejected(), firstPlace, lastPlace, due);
         if (!due.equals(before.due())) {
             before.due().ifPresent(at -> state.dues.remove(new Due(at, id)));
             due.ifPresent(at -> state.dues.add(new Due(at, id)));
         }
-        if (held + waiting + free + rejected == 0) {
+        if (held + waiting + items.free() + items.rejected() == 0) {
             state.lines.remove(id);
             state.catalog().removeIfUnused(id);
         } else if (!totals.equals(before)) {
@@ -229,7 +191,7 @@ final class LineTable {
         return switch (id.kind()) {
             case SEMAPHORE -> waiting > 0 && held < header.count();
             case GROUP -> waiting > 0;
-            case QUEUE -> waiting > 0 && free > 0;
+            case QUEUE -> waiting > 0 && items.free() > 0;
             case BARRIER -> waiting >= header.count();
             case MAP, COUNTER -> false;
         };
@@ -250,13 +212,7 @@ final class LineTable {
     }
 
     private void grant(TicketKey key, Ticket ticket, Instant until) {
-        long item = 0;
-        if (id.kind() == Kind.QUEUE) {
-            Slot first = state.freeItems.elements(Slot.after(id, 0)).findFirst().orElseThrow();
-            state.freeItems.remove(first);
-            free--;
-            item = first.number();
-        }
+        long item = id.kind() == Kind.QUEUE ? items.holdFirst() : 0;
         long fencing = state.nextNumber();
         state.waiters.remove(new Slot(id, ticket.place()));
         waiting--;
@@ -298,24 +254,8 @@ final class LineTable {
         state.holders.remove(new Slot(id, ticket.fencing()));
         held--;
         if (ticket.item() > 0) {
-            dispose(new Slot(id, ticket.item()), fate);
+            items.dispose(ticket.item(), fate);
         }
-    }
-
-    /** Decides on an item that is neither held, free nor rejected now. Returns how many bytes that took to read. */
-    private long dispose(Slot item, Fate fate) {
-        if (fate == Fate.DONE) {
-            Content content = state.items.get(item).orElseThrow();
-            state.items.remove(item);
-            return values.discard(content);
-        } else if (fate == Fate.RETURNED) {
-            state.freeItems.add(item);
-            free++;
-        } else {
-            state.rejectedItems.add(item);
-            rejected++;
-        }
-        return 0;
     }
 
     private Optional<Map.Entry<Slot, TicketKey>> firstWaiter() {

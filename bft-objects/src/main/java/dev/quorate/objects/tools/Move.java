@@ -8,6 +8,7 @@ import dev.quorate.objects.tools.ToolboxState.Charge;
 import dev.quorate.objects.tools.ToolboxState.Content;
 import dev.quorate.objects.tools.ToolboxState.Header;
 import dev.quorate.objects.tools.ToolboxState.Slot;
+import dev.quorate.objects.tools.ToolboxState.TicketKey;
 import dev.quorate.objects.tools.legacy.Step;
 import dev.quorate.objects.tools.legacy.Successor;
 import java.util.Map;
@@ -82,22 +83,24 @@ final class Move implements Successor {
     @Override
     public void lease(Lease lease) {
         idOf(lease.pool())
-                .filter(id -> id.kind() != Kind.BARRIER && lease.ticket() != null)
-                .ifPresent(id -> {
-                    define(id, id.kind() == Kind.SEMAPHORE ? lease.wish().count() : 1);
-                    long item = id.kind() == Kind.QUEUE ? lease.item() : 0;
-                    if (item > 0) {
-                        book.items.put(new Slot(id, item), content(new byte[0], item));
-                    }
-                    LineTable line = new LineTable(book, id, agreed.time());
-                    line.adopt(
-                            new ToolboxState.TicketKey(id, lease.client(), lease.ticket()),
-                            Arguments.shorten(String.valueOf(lease.wish().holder()), Arguments.MAX_NAME_BYTES),
-                            lease.fencing(),
-                            item,
-                            lease.until().plus(Caller.DEFAULT_MARGIN));
-                    line.save();
-                });
+                .filter(id -> id.kind() != Kind.BARRIER)
+                .map(id -> new TicketKey(id, lease.client(), lease.ticket()))
+                // A client may have used one ticket for a long name and for its short form.
+                .filter(key -> key.ticket() != null && !book.tickets.containsKey(key))
+                .ifPresent(key -> adopt(key, lease));
+    }
+
+    private void adopt(TicketKey key, Lease lease) {
+        ObjectId id = key.id();
+        define(id, id.kind() == Kind.SEMAPHORE ? lease.wish().count() : 1);
+        long item = id.kind() == Kind.QUEUE ? lease.item() : 0;
+        if (item > 0) {
+            book.items.put(new Slot(id, item), content(new byte[0], item));
+        }
+        String holder = Arguments.shorten(String.valueOf(lease.wish().holder()), Arguments.MAX_NAME_BYTES);
+        LineTable line = new LineTable(book, id, agreed.time());
+        line.adopt(key, holder, lease.fencing(), item, lease.until().plus(Caller.DEFAULT_MARGIN));
+        line.save();
     }
 
     @Override
@@ -110,7 +113,7 @@ final class Move implements Successor {
             } else {
                 define(id, 1);
                 LineTable line = new LineTable(book, id, agreed.time());
-                line.enqueue(content(firstPart, number));
+                line.items().enqueue(content(firstPart, number));
                 line.save();
             }
         });
@@ -147,7 +150,7 @@ final class Move implements Successor {
     /** The holders of a semaphore may have passed different counts. The lowest is safe for all of them. */
     private void define(ObjectId id, int count) {
         if (book.headers.get(id).filter(header -> header.count() <= count).isEmpty()) {
-            book.headers.put(id, new Header(count, "", ToolboxState.NOBODY, Optional.empty(), Optional.empty()));
+            book.headers.put(id, new Header(count, "", ToolboxState.NOBODY, Optional.empty(), false));
         }
     }
 

@@ -126,7 +126,7 @@ final class ToolboxBook extends ToolboxState implements ToolboxCalls {
         lineOf(use.id()).settle();
         Header header = catalog.open(client, use, Permission.WRITE);
         LineTable line = lineOf(use.id());
-        line.enqueue(new ValueTable(this, true).create(client, use, header, "", item, Optional.empty()));
+        line.items().enqueue(new ValueTable(this, true).create(client, use, header, "", item, Optional.empty()));
         line.settle();
     }
 
@@ -142,7 +142,7 @@ final class ToolboxBook extends ToolboxState implements ToolboxCalls {
         Arguments.id(id);
         catalog.require(caller(), id, Permission.ACQUIRE);
         LineTable line = lineOf(id);
-        int count = line.takeRejected(retries);
+        int count = line.items().takeRejected(retries);
         return new Taken(count, line.settle().rejected());
     }
 
@@ -254,7 +254,8 @@ final class ToolboxBook extends ToolboxState implements ToolboxCalls {
         if (id.kind() == Kind.COUNTER) {
             set(id, 0);
         }
-        boolean isDone = id.kind() == Kind.MAP ? maps.clear(id.name()) : line.clear();
+        boolean isDone =
+                id.kind() == Kind.MAP ? maps.clear(id.name()) : line.items().clear();
         if (isDone && deletes) {
             catalog.unpin(id);
         }

@@ -21,10 +21,12 @@ abstract class ToolboxState {
      * Defines an object.
      *
      * @param type empty if it has no values, or comes from the earlier release
-     * @param grants empty unless it is restricted
-     * @param pin what its owner pays to keep it while it is empty
+     * @param isPinned whether it stays while it is empty
      */
-    record Header(int count, String type, int owner, Optional<List<Grant>> grants, Optional<Charge> pin) {}
+    record Header(int count, String type, int owner, Optional<Restriction> restriction, boolean isPinned) {}
+
+    /** @param charge what the owner pays for as long as the object exists */
+    record Restriction(List<Grant> grants, Charge charge) {}
 
     /** Each client has one account for its data and one for its leases, so that a full queue can still be emptied. */
     record Account(int client, boolean isForLeases) {}

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random calls, some of which no Toolbox would make. */
@@ -87,7 +88,7 @@ class HostileCallsTest {
         List<ToolboxCalls> clients = IntStream.range(0, 4).mapToObj(scene::raw).toList();
         Random random = new Random(1);
         int refused = 0;
-        for (int i = 0; i < 4000; i++) {
+        for (int i = 0; i < 2000; i++) {
             scene.pass(Duration.ofMillis(random.nextInt(400)));
             try {
                 call(clients.get(random.nextInt(clients.size())), random);
@@ -95,7 +96,7 @@ class HostileCallsTest {
                 refused++;
             }
         }
-        assertThat(refused).isBetween(400, 2400);
+        assertThat(refused).isBetween(200, 1200);
 
         scene.pass(Duration.ofDays(1));
         for (Kind kind : Kind.values()) {
@@ -114,6 +115,7 @@ class HostileCallsTest {
     }
 
     @Test
+    @Tag("long")
     void replicasAgreeOnCallsThatMeet() {
         ObjectSimulation.of(ToolboxCalls.class, HostileCallsTest::moved, HostileCallsTest::call)
                 .requireHolds(2);

@@ -12,6 +12,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.tools.ObjectId.Kind;
 import dev.quorate.objects.tools.Permits.Holder;
 import dev.quorate.objects.tools.SharedMap.Versioned;
 import dev.quorate.objects.tools.legacy.Leases;
@@ -73,7 +74,7 @@ class MoveTest {
         new Random(1).nextBytes(large);
         byte[] encoded = Codecs.of(byte[].class).encode(large);
         String longKey = "k".repeat(5000);
-        for (int i = 0; i < 1100; i++) {
+        for (int i = 0; i < 600; i++) {
             maps.put("many", "key " + i, RED);
         }
         maps.put("large", longKey, encoded);
@@ -83,7 +84,7 @@ class MoveTest {
         assertRefused(() -> maps.put("many", "late", RED));
 
         Toolbox tools = scene.tools(0, "ann");
-        assertThat(tools.map("many", String.class).keys(2000)).hasSize(1100);
+        assertThat(tools.map("many", String.class).keys(2000)).hasSize(600);
         assertThat(Arrays.mismatch(
                         tools.map("large", byte[].class)
                                 .get(longKey)
@@ -94,7 +95,7 @@ class MoveTest {
         assertThat(Arrays.mismatch(
                         tools.queue("large", byte[].class).take(MINUTE).value(), large))
                 .isEqualTo(-1);
-        assertThat(tools.map("many", String.class).put("key 0", "blue")).isGreaterThan(1101);
+        assertThat(tools.map("many", String.class).put("key 0", "blue")).isGreaterThan(601);
     }
 
     /** These calls failed halfway, and later results depend on what they had changed by then. */
@@ -115,6 +116,18 @@ class MoveTest {
         Toolbox tools = scene.tools(0, "ann");
         assertThat(tools.map("cache", String.class).get("null")).contains(new Versioned<>("red", 3));
         assertThat(tools.lock("a").tryAcquire(MINUTE, Duration.ZERO)).isPresent();
+    }
+
+    @Test
+    void oneTicketUnderBothFormsOfALongNameBreaksNoLock() throws Exception {
+        Scene scene = Scene.quick(ToolboxRules.forExistingCluster());
+        String name = "x".repeat(1000);
+        askEarlier(scene, 1, "permits:" + name, Leases.Rule.PERMITS, 1);
+        askEarlier(scene, 1, "permits:" + ObjectId.of(Kind.SEMAPHORE, name).name(), Leases.Rule.PERMITS, 1);
+        scene.pass(Duration.ofHours(1));
+
+        assertThat(scene.tools(0, "ann").lock("other").tryAcquire(MINUTE, Duration.ZERO))
+                .isPresent();
     }
 
     /** Replicas may hold votes for the digests of the earlier release's checkpoints. */

@@ -133,6 +133,21 @@ class OwnershipTest {
     }
 
     @Test
+    void aDeletedLockStaysRestrictedAndPaidForWhileItIsHeld() throws Exception {
+        Permits lock = ann.lock("team/lock");
+        lock.ownership().restrict(Access.ownerOnly());
+        Lease lease = lock.acquire(MINUTE);
+
+        lock.ownership().delete();
+        assertRefused(() -> bob.lock("team/lock").holders());
+        assertThat(ann.usage().entries()).isEqualTo(1);
+
+        lease.close();
+        assertThat(bob.lock("team/lock").holders()).isEmpty();
+        assertThat(ann.usage()).isEqualTo(new Quota(0, 0, 0));
+    }
+
+    @Test
     void nobodyLocksOthersOutOfACommonNameByBeingFirst() {
         eve.map("settings", Long.class).put("squatter", 1L);
 

@@ -8,16 +8,21 @@ import static dev.quorate.objects.tools.Scene.use;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.InvocationException;
 import dev.quorate.objects.tools.ObjectId.Kind;
 import dev.quorate.objects.tools.Permits.Holder;
 import dev.quorate.objects.tools.ToolboxCalls.Fate;
 import dev.quorate.objects.tools.ToolboxCalls.Turn;
 import dev.quorate.objects.tools.ToolboxCalls.Use;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Locks, semaphores, groups and barriers, step by step. */
@@ -125,6 +130,40 @@ class PermitsTest {
 
         assertThat(scene.elapsed()).isEqualTo(Duration.ofSeconds(10));
         assertThat(scene.calls() - before).as("ten releases, and Bob's calls").isEqualTo(10 + 3);
+    }
+
+    @Test
+    void aWaiterGetsItsTurnIfWatchesAreRefused() throws Exception {
+        BftClient client = scene.client(1);
+        BftClient refused = (BftClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {BftClient.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "watch" -> CompletableFuture.failedFuture(InvocationException.refused(new byte[0]));
+                    case "cluster" -> throw new UnsupportedOperationException();
+                    default -> method.invoke(client, arguments);
+                });
+        scene.after(SECOND, ann.lock("bill").acquire(MINUTE)::close);
+
+        new Toolbox(refused, "bob", scene).lock("bill").acquire(MINUTE);
+
+        assertThat(scene.elapsed()).isEqualTo(SECOND);
+    }
+
+    @Test
+    void aClientThatCannotWatchStillGetsItsTurn() throws Exception {
+        BftClient client = scene.client(1);
+        BftClient earlier = (BftClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {BftClient.class},
+                (proxy, method, arguments) -> method.isDefault()
+                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                        : method.invoke(client, arguments));
+        scene.after(SECOND, ann.lock("bill").acquire(MINUTE)::close);
+
+        new Toolbox(earlier, "bob", scene).lock("bill").acquire(MINUTE);
+
+        assertThat(scene.elapsed()).isEqualTo(SECOND);
     }
 
     @Test

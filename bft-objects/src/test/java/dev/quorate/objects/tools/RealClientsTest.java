@@ -1,8 +1,11 @@
 package dev.quorate.objects.tools;
 
+import static dev.quorate.objects.tools.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quorate.core.Limit;
+import dev.quorate.core.Protocol;
 import dev.quorate.junit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -111,6 +115,32 @@ class RealClientsTest {
 
         requireAnInterruptToGiveUpThePlace(host, tools(0));
         requireAShortWaitToEndWithoutAQuorum(host);
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaseOutlastsItsHolderByTheMarginOfItsCluster() throws Exception {
+        try (TestCluster minBft = TestCluster.of(Toolbox::service)
+                .protocol(Protocol.MINBFT)
+                .limit(Limit.MAX_CLOCK_SKEW, 2000)
+                .limit(Limit.MAX_RESULT_BYTES, 50_000)
+                .open()) {
+            Toolbox tools = Toolbox.of(minBft.client(0), "ann");
+            tools.usage();
+            long start = System.nanoTime();
+            tools.lock("leader").acquire(SECOND);
+
+            tools.lock("leader").acquire(SECOND);
+
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                    .isBetween(Duration.ofSeconds(7), Duration.ofSeconds(20));
+
+            WorkQueue<byte[]> queue = tools.queue("jobs", byte[].class);
+            queue.put(new byte[60_000]);
+            queue.put(new byte[1]);
+            assertThat(queue.take(LONG).value()).hasSize(1);
+            assertThat(queue.rejected()).as("the item that fits into no result").isEqualTo(1);
+        }
     }
 
     private void requireAnInterruptToGiveUpThePlace(Toolbox holder, Toolbox waiter) throws Exception {

@@ -68,6 +68,7 @@ public final class MapBook implements Maps {
     @Override
     public List<String> keys(String map, String after, int limit) {
         successor.requireOpen();
+        Objects.requireNonNull(map);
         return entries.tailMap(new Key(map, after + '\0')).keySet().stream()
                 .takeWhile(key -> key.map().equals(map))
                 .limit(Math.max(0, limit))

@@ -8,7 +8,7 @@ import java.util.function.BiFunction;
 
 /** What one call moves. The bounds are part of the protocol: all replicas must move the same. */
 public final class Step {
-    private static final int MAX_ENTRIES = 1000;
+    private static final int MAX_ENTRIES = 500;
     private static final int MAX_BYTES = 3 << 20;
 
     private final Successor successor;
