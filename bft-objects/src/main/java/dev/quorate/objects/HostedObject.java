@@ -181,6 +181,11 @@ final class HostedObject {
         return state.presentBytes();
     }
 
+    /** Returns to the initial state. */
+    void reset() {
+        state = fields.initial(bound());
+    }
+
     void read(SnapshotReader in) throws IOException {
         state = fields.read(bound(), in);
     }

@@ -35,7 +35,7 @@ final class HostedObjects {
     /** By the stored names of their interfaces. */
     private final SortedMap<String, HostedObject> objects = new TreeMap<>();
 
-    private final Methods methods = new Methods(objects.keySet());
+    private final Methods methods = new Methods(this::namesOfPlainObjects);
     /** Looked up only. */
     private final Map<Signature, HostedObject> targets = new IdentityHashMap<>();
 
@@ -81,6 +81,14 @@ final class HostedObjects {
             methods.add(signature);
             targets.put(signature, object);
         }
+    }
+
+    /** Only these can have been there when a call of the first format was logged. */
+    private List<String> namesOfPlainObjects() {
+        return objects.values().stream()
+                .filter(object -> !object.hasOnlyStoredFields())
+                .map(HostedObject::name)
+                .toList();
     }
 
     Agreed agreed() {
@@ -184,17 +192,19 @@ final class HostedObjects {
     void restore(SnapshotReader in) throws IOException {
         lastChanged = new SequenceNumber(in.readLong());
         isMapInUse = false;
+        SortedMap<String, HostedObject> absent = new TreeMap<>(objects);
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readString();
             if (name.equals(MAP_IN_USE)) {
                 isMapInUse = true;
-            } else if (objects.containsKey(name)) {
-                objects.get(name).read(in);
+            } else if (absent.containsKey(name)) {
+                absent.remove(name).read(in);
             } else {
                 throw new IOException("the stored state has an object " + name
                         + ", which this service lacks: add it again, or rename its interface with @KnownAs");
             }
         }
+        absent.values().forEach(HostedObject::reset);
     }
 
     /** Checks a map that was restored. */

@@ -14,24 +14,24 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The methods of a service. Finds the one that a client calls, also if the client has an earlier version of it. */
 final class Methods {
     /** In characters. A reason may quote the client's description. */
     private static final int MAX_REASON = 2_000;
 
-    private final Set<String> objects;
+    private final Supplier<List<String>> objects;
     private final SortedMap<Long, Signature> byId = new TreeMap<>();
     private final SortedMap<String, Signature> byDescription = new TreeMap<>();
 
     /** A method, and how to read the arguments of an earlier version of it. */
     private record Match(Signature signature, List<Decoder<Object>> parameters, String resultShape) {}
 
-    /** @param objects a view of the names of the service's objects */
-    Methods(Set<String> objects) {
+    /** @param objects the names that a refusal of the first format lists */
+    Methods(Supplier<List<String>> objects) {
         this.objects = objects;
     }
 
@@ -81,7 +81,7 @@ final class Methods {
         Signature signature = byId.get(id);
         if (signature == null) {
             throw new OperationRefusedException("The replicas have no such method. They have "
-                    + String.join(", ", objects) + ", perhaps in another version than this client");
+                    + String.join(", ", objects.get()) + ", perhaps in another version than this client");
         }
         try {
             Object[] arguments = arguments(signature.parameters(), in);

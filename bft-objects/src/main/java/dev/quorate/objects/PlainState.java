@@ -55,6 +55,10 @@ final class PlainState {
             if (read != null) {
                 field.sort(object);
             }
+            if (read != null && read.isConverted()) {
+                requireAllKept(
+                        field, field.elements(object).size(), read.elements().size());
+            }
             boolean isAsRead = read != null && !read.isConverted();
             Saved tracked = field.track(object, isAsRead ? field.none().with(field.elements(object)) : field.none());
             // Without a shape, a tree is rebuilt.
@@ -62,6 +66,13 @@ final class PlainState {
         }
         state.settle();
         return state;
+    }
+
+    private static void requireAllKept(StateField field, int kept, int stored) {
+        if (kept < stored) {
+            throw new UnfitException(field.label() + ": it would keep only " + kept + " of " + stored
+                    + " elements, because some are equal now: keep its type");
+        }
     }
 
     /** @param elements by the index of a field; null for one that stays as it is */

@@ -69,6 +69,7 @@ final class StateFields {
         } else if (field instanceof ContainerField) {
             requireOwn(field.field(), example, other);
         }
+        Names.requireNotDropped(owner, field.name());
         if (fields.putIfAbsent(field.name(), field) != null) {
             throw new UnfitException("another field is known as " + field.name() + ": rename one");
         }

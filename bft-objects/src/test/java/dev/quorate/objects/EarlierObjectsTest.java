@@ -3,8 +3,11 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.Archive.Item;
+import dev.quorate.objects.Archive.Key;
 import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.SharedMap;
 import dev.quorate.objects.tools.SharedMap.Versioned;
@@ -18,19 +21,16 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A cluster with plain objects and the Toolbox that an earlier release wrote opens whole.
- *
- * <p>The sample has four PBFT replicas, and a checkpoint after every 16 batches. It got the same calls twice: once before its
- * only checkpoint, and once after it, so that those are in the log only. Then all replicas were killed. The calls deposit 1000,
- * withdraw 300, fail to withdraw 5000, draw a random number, add 21 to a counter, put a job into a map and into a queue, and
- * acquire a lock for a second.
- */
+/** Clusters of objects that earlier releases wrote open whole. Each sample has four PBFT replicas. */
 class EarlierObjectsTest {
     private static final int REPLICAS = 4;
     private static final long LAST_FENCING = 6;
@@ -41,6 +41,12 @@ class EarlierObjectsTest {
     @TempDir
     private Path directory;
 
+    /**
+     * The sample has plain objects and the Toolbox, and a checkpoint after every 16 batches. It got the same calls twice: once before
+     * its only checkpoint, and once after it, so that those are in the log only. Then all replicas were killed. The calls deposit
+     * 1000, withdraw 300, fail to withdraw 5000, draw a random number, add 21 to a counter, put a job into a map and into a queue,
+     * and acquire a lock for a second.
+     */
     @Test
     void allIsThereAndTheClusterServes() throws Exception {
         unpack("58424897-objects");
@@ -53,11 +59,7 @@ class EarlierObjectsTest {
             assertThat(accounts.lastDeposit("ann")).contains(Instant.parse("2026-12-26T06:59:45.975Z"));
             assertThat(accounts.deposit("ann", 1)).isEqualTo(1401);
             requireToolsIntact(Toolbox.of(client, "reader"));
-            // A replica that had not understood its store would rejoin, and so end the epoch.
-            assertThat(cluster.replicas()).hasSize(REPLICAS).allSatisfy(replica -> {
-                assertThat(replica.status().rejoining()).isEmpty();
-                assertThat(replica.cluster().epoch()).isEqualTo(Epoch.FIRST);
-            });
+            requireNoneRejoins(cluster);
         }
     }
 
@@ -82,6 +84,47 @@ class EarlierObjectsTest {
                 }
             }
         }
+    }
+
+    /**
+     * The sample filed the items 1 to 3 and polled once. It proved all items, and stopped with a checkpoint. Then it filed the items 4
+     * and 5, polled once, and was refused a null key. Then all replicas were killed, so that those calls are in the log only.
+     */
+    @Test
+    void storedCollectionsAndTheirProofOpen() throws Exception {
+        unpack("66cf7964-collections");
+        List<Item> items = IntStream.rangeClosed(1, 5).mapToObj(Item::of).toList();
+        EntryProof proof = EntryProof.decode(Files.readAllBytes(directory.resolve("items.proof")));
+        ProvenValues<Key, Item> proven = Archive.ITEMS.check(proof, new ClusterFolder(directory).config());
+        assertThat(proven.covers(Span.all())).isTrue();
+        assertThat(proven.entries())
+                .isEqualTo(IntStream.rangeClosed(1, 3)
+                        .mapToObj(n -> Map.entry(Key.of(n), Item.of(n)))
+                        .toList());
+
+        try (TestCluster cluster = TestCluster.of(() -> ObjectService.of(Archive.class, Archive.Stored::new))
+                .folder(directory)
+                .open()) {
+            Archive archive = ObjectClient.of(Archive.class, cluster.client(0));
+            Archive.Contents contents = archive.contents();
+            assertThat(contents.items()).isEqualTo(items);
+            assertThat(contents.seals().stream().map(HexFormat.of()::formatHex))
+                    .containsExactly("fb00", "fc00", "fd00", "fe00", "ff00");
+            assertThat(contents.log()).containsExactly("filed 3", "filed 4", "filed 5");
+            assertThat(contents.last()).contains(5);
+            assertThat(contents.calls()).isEqualTo(5);
+            assertThat(archive.item(Key.of(2))).contains(Item.of(2));
+            assertThat(archive.file(Key.of(6), Item.of(6), 6)).isEqualTo(5);
+            requireNoneRejoins(cluster);
+        }
+    }
+
+    /** A replica that had not understood its store would rejoin, and so end the epoch. */
+    private static void requireNoneRejoins(TestCluster cluster) {
+        assertThat(cluster.replicas()).hasSize(REPLICAS).allSatisfy(replica -> {
+            assertThat(replica.status().rejoining()).isEmpty();
+            assertThat(replica.cluster().epoch()).isEqualTo(Epoch.FIRST);
+        });
     }
 
     private static void requireToolsIntact(Toolbox tools) throws InterruptedException {

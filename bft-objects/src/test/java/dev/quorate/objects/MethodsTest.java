@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.objects.tools.Toolbox;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.concurrent.CompletionException;
@@ -81,6 +82,8 @@ class MethodsTest {
         assertThat(refusal(Arrays.copyOf(call, call.length - 1))).isEqualTo("these are not the arguments of " + method);
         assertThat(refusal(Arrays.copyOf(call, call.length + 1)))
                 .isEqualTo("the arguments of " + method + " are written in another way");
+        assertThatThrownBy(LocalClient.of(Toolbox.service()).invoke(new byte[9])::join)
+                .hasMessageContaining("They have Counters, Leases, Maps, perhaps");
     }
 
     enum Level {

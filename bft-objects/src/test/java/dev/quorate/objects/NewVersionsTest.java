@@ -7,7 +7,6 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.objects.codec.UnfitException;
-import dev.quorate.objects.evolution.ConvertedBy;
 import dev.quorate.objects.evolution.Dropped;
 import dev.quorate.objects.evolution.KnownAs;
 import java.io.ByteArrayInputStream;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** A service meets the state and the clients of an earlier version. */
@@ -130,7 +128,7 @@ class NewVersionsTest {
     private final ObjectService first = ObjectService.of(Orders.class, First::new);
     private final ObjectService second = ObjectService.of(Payments.class, Second::new);
 
-    private static void hand(ObjectService from, ObjectService to) throws IOException {
+    static void hand(ObjectService from, ObjectService to) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         from.snapshot(new SnapshotWriter(bytes));
         to.restore(new SnapshotReader(new ByteArrayInputStream(bytes.toByteArray())));
@@ -221,54 +219,6 @@ class NewVersionsTest {
                 .hasMessageContaining("Orders.placed: it was int, and is String now")
                 .hasMessageContaining("Orders.recent: this version has no such plain field")
                 .hasMessageContaining("Orders.orders: Order.kind: Kind no longer has the constant CARD");
-    }
-
-    interface Tally {
-        void add(int cents);
-    }
-
-    static final class InCents implements Tally {
-        private final StoredQueue<Integer> amounts = new StoredQueue<>();
-
-        @Override
-        public void add(int cents) {
-            amounts.add(cents);
-        }
-    }
-
-    /** A service that wraps this one restores it in this way. */
-    @Test
-    void aWholeSnapshotIsCheckedLikeAStore() {
-        ObjectService tally = ObjectService.of(Tally.class, InCents::new);
-        ObjectClient.of(Tally.class, LocalClient.of(tally)).add(5);
-
-        assertThatThrownBy(() -> hand(tally, ObjectService.of(Tally.class, () -> cents -> {})))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("Tally.amounts: this version has no such stored collection");
-    }
-
-    static final class Tenfold implements Function<Integer, Long> {
-        @Override
-        public Long apply(Integer cents) {
-            return cents * 10L;
-        }
-    }
-
-    static final class InMills implements Tally {
-        @ConvertedBy(Tenfold.class)
-        private final StoredQueue<Long> amounts = new StoredQueue<>();
-
-        @Override
-        public void add(int cents) {
-            amounts.add(cents * 10L);
-        }
-    }
-
-    /** Its proof would show 5 where the replicas read 50. */
-    @Test
-    void aConversionThatClientsWouldMissIsRefused() {
-        assertThatThrownBy(() -> ObjectService.of(Tally.class, InMills::new))
-                .hasMessageContaining("InMills.amounts: watches and proofs would show earlier values unconverted");
     }
 
     @Test
