@@ -135,11 +135,12 @@ final class Methods {
     }
 
     private static Match match(MethodShape earlier, Signature signature) {
+        Evolution evolution = Evolution.forOneCall();
         List<Decoder<Object>> parameters = new ArrayList<>();
         for (Codec<Object> parameter : signature.parameters()) {
             int index = parameters.size();
             try {
-                parameters.add(Evolution.STRICT.decoder(earlier.parameters().get(index), parameter));
+                parameters.add(evolution.decoder(earlier.parameters().get(index), parameter));
             } catch (UnfitException e) {
                 throw new UnfitException("parameter " + (index + 1) + ": " + e.getMessage());
             }

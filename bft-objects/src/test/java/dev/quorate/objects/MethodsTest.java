@@ -8,6 +8,8 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.objects.tools.Toolbox;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
@@ -19,10 +21,14 @@ class MethodsTest {
 
     record Note(String text) {}
 
+    record Filter(Optional<Long> from, Optional<Long> to, Optional<Long> least, Optional<Long> most) {}
+
     interface Journal {
         void add(Event event) throws IllegalStateException;
 
         void note(Note note);
+
+        void search(List<Filter> filters);
     }
 
     static final class Quiet implements Journal {
@@ -31,6 +37,9 @@ class MethodsTest {
 
         @Override
         public void note(Note note) {}
+
+        @Override
+        public void search(List<Filter> filters) {}
     }
 
     private final LocalClient client = LocalClient.of(ObjectService.of(Journal.class, Quiet::new));
@@ -58,6 +67,26 @@ class MethodsTest {
         assertThat(refusal(described("Journal.add(Event{" + paid + "})"))).contains("two types named Paid");
         assertThat(refusal(described("Journal.note(Note(text String, text long))")))
                 .contains("text twice");
+    }
+
+    /** Each filter takes one byte, however many components it gets. */
+    private static byte[] emptyFilters(int count) {
+        return Signature.write(out -> {
+            out.writeFixed64NoTag(Call.DESCRIBED);
+            out.writeStringNoTag("Journal.search(List<Filter()>)");
+            out.writeBoolNoTag(true);
+            out.writeBoolNoTag(false);
+            out.writeUInt32NoTag(count);
+            for (int i = 0; i < count; i++) {
+                out.writeBoolNoTag(true);
+            }
+        });
+    }
+
+    @Test
+    void defaultsDoNotInflateACallWithoutLimit() {
+        assertThat(client.invoke(emptyFilters(50_000))).isCompleted();
+        assertThat(refusal(emptyFilters(100_000))).contains("more than 250000 defaults");
     }
 
     @Test

@@ -29,7 +29,7 @@ record Converting(Codec<Object> codec, List<Converter> converters) implements Wr
      * Converts values of another version; empty if they need no converter, or none takes them. A converter for exactly their type
      * comes first. Otherwise there must be only one way to read them, because a guess could convert a value twice, or not at all.
      */
-    Optional<Decoder<?>> decoder(Shape written) {
+    Optional<Decoder<?>> decoder(Shape written, Evolution strict) {
         String shape = written.withoutConstants().toString();
         if (isSame(shape, codec)) {
             return Optional.empty();
@@ -37,15 +37,12 @@ record Converting(Codec<Object> codec, List<Converter> converters) implements Wr
         List<Decoder<?>> ways = new ArrayList<>();
         for (Converter converter : converters) {
             if (isSame(shape, converter.earlier())) {
-                return Optional.of(converter.after(Evolution.STRICT.decoder(written, converter.earlier())));
+                return Optional.of(converter.after(strict.decoder(written, converter.earlier())));
             }
-            Evolution.STRICT
-                    .attempt(written, converter.earlier())
-                    .map(converter::after)
-                    .ifPresent(ways::add);
+            strict.attempt(written, converter.earlier()).map(converter::after).ifPresent(ways::add);
         }
         if (ways.size() > 1
-                || (ways.size() == 1 && Evolution.STRICT.attempt(written, codec).isPresent())) {
+                || (ways.size() == 1 && strict.attempt(written, codec).isPresent())) {
             throw new UnfitException(shape + " can be read in several ways: add a converter from exactly this type");
         }
         return ways.stream().findFirst();

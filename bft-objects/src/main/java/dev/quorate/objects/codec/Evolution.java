@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * Reads values that were written with another version of their type, as Avro's schema resolution does. The bytes are read by the
@@ -14,18 +15,35 @@ import java.util.Optional;
  */
 public final class Evolution {
     /** For replicas: refuses to discard anything that is not declared as dropped. */
-    public static final Evolution STRICT = new Evolution(true);
+    public static final Evolution STRICT = new Evolution(true, count -> {});
 
     /** For clients, which may be older than the writer: skips unknown components, and fails only at a value that it cannot make. */
-    public static final Evolution LENIENT = new Evolution(false);
+    public static final Evolution LENIENT = new Evolution(false, count -> {});
 
     private static final List<String> PRIMITIVE_INTEGERS = List.of("byte", "short", "int", "long");
     private static final List<String> BOXED_INTEGERS = List.of("Byte", "Short", "Integer", "Long");
 
-    private final boolean isStrict;
+    private static final int MAX_DEFAULTS = 250_000;
 
-    private Evolution(boolean isStrict) {
+    private final boolean isStrict;
+    /** Is told how many components of a record get defaults, before it is made. */
+    private final IntConsumer onDefaults;
+
+    private Evolution(boolean isStrict, IntConsumer onDefaults) {
         this.isStrict = isStrict;
+        this.onDefaults = onDefaults;
+    }
+
+    /** A strict one for the arguments of one call. It limits defaults, which take memory but none of the client's bytes. */
+    public static Evolution forOneCall() {
+        int[] total = {0};
+        return new Evolution(true, count -> {
+            total[0] += count;
+            if (total[0] > MAX_DEFAULTS) {
+                throw new UnfitException("its records need more than " + MAX_DEFAULTS
+                        + " defaults: send fewer at a time, or upgrade the client");
+            }
+        });
     }
 
     /** Reads values of the shape {@code written} as values of {@code codec}. */
@@ -53,7 +71,9 @@ public final class Evolution {
 
     private Decoder<?> resolve(Shape written, Codec<?> codec) {
         if (codec instanceof Converting converting) {
-            return converting.decoder(written).orElseGet(() -> resolve(written, converting.codec()));
+            return converting
+                    .decoder(written, isStrict ? this : STRICT)
+                    .orElseGet(() -> resolve(written, converting.codec()));
         } else if (codec instanceof Frozen frozen) {
             Decoder<?> container = resolve(written, frozen.codec());
             return in -> Frozen.freeze(container.read(in));
@@ -190,7 +210,11 @@ public final class Evolution {
             decoders.add(component(written.labels().get(i), written.parts().get(i), codec));
         }
         RecordMaker maker = new RecordMaker(codec, written.labels());
+        int defaults = (int) codec.names().stream()
+                .filter(name -> !written.labels().contains(name))
+                .count();
         return in -> {
+            onDefaults.accept(defaults);
             Object[] values = new Object[decoders.size()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = decoders.get(i).read(in);
