@@ -23,9 +23,14 @@ final class Methods {
     /** In characters. A reason may quote the client's description. */
     private static final int MAX_REASON = 2_000;
 
+    /** By how many characters a client's description may exceed the longest of this version. Parsing it takes the service's thread. */
+    private static final int MAX_SURPLUS = 16 << 10;
+
     private final Supplier<List<String>> objects;
     private final SortedMap<Long, Signature> byId = new TreeMap<>();
     private final SortedMap<String, Signature> byDescription = new TreeMap<>();
+
+    private int maxDescription;
 
     /** A method, and how to read the arguments of an earlier version of it. */
     private record Match(Signature signature, List<Decoder<Object>> parameters, String resultShape) {}
@@ -41,6 +46,7 @@ final class Methods {
             throw new UnfitException("two methods are known as " + signature.description() + ": rename one");
         }
         byId.put(signature.id(), signature);
+        maxDescription = Math.max(maxDescription, signature.description().length() + MAX_SURPLUS);
     }
 
     /** Reads the bytes of a client, which may be hostile. */
@@ -59,6 +65,9 @@ final class Methods {
                     throw new IOException("the arguments are written in another way");
                 }
                 return new Call(same, arguments, Optional.of(""));
+            } else if (description.length() > maxDescription) {
+                throw new UnfitException(
+                        "its description is longer than " + maxDescription + " characters: upgrade the client");
             }
             Match match = match(MethodShape.parse(description));
             Object[] arguments = arguments(match.parameters(), in);

@@ -62,7 +62,7 @@ class MethodsTest {
     /** Resolving a part takes reflection, so a client must not be able to ask for that again and again. */
     @Test
     void aDescriptionThatRepeatsAPartIsRefused() {
-        String paid = String.join(" | ", Collections.nCopies(10_000, "Paid(cents int)"));
+        String paid = String.join(" | ", Collections.nCopies(500, "Paid(cents int)"));
 
         assertThat(refusal(described("Journal.add(Event{" + paid + "})"))).contains("two types named Paid");
         assertThat(refusal(described("Journal.note(Note(text String, text long))")))
@@ -91,9 +91,9 @@ class MethodsTest {
 
     @Test
     void aRefusalIsShort() {
-        assertThat(refusal(described("Journal.note(" + "x".repeat(200_000) + ")")))
+        assertThat(refusal(described("Journal.note(" + "x".repeat(16_000) + ")")))
                 .hasSizeLessThan(3_000);
-        assertThat(refusal(described("Journal.note(" + "x".repeat(300_000) + ")")))
+        assertThat(refusal(described("Journal.note(" + "x".repeat(17_000) + ")")))
                 .contains("longer than");
     }
 

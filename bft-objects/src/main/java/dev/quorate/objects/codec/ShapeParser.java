@@ -7,7 +7,6 @@ import java.util.Optional;
 
 /** Reads the text of a {@link Shape}, which may come from a hostile client. */
 final class ShapeParser {
-    private static final int MAX_LENGTH = 256 << 10;
     private static final int MAX_DEPTH = 64;
     private static final String BYTES = "byte[]";
 
@@ -23,11 +22,7 @@ final class ShapeParser {
         return character > ' ' && "[]<>(){}|,.".indexOf(character) < 0;
     }
 
-    /** Only this text is limited: whatever shape a replica has stored, it must read again. */
     MethodShape method() {
-        if (text.length() > MAX_LENGTH) {
-            throw new UnfitException("a description is longer than " + MAX_LENGTH + " characters");
-        }
         String type = name();
         require(skip("."));
         String method = name();
