@@ -21,7 +21,7 @@ public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber afte
     /** How long a replica holds a watch that is not renewed. Not a limit, because a client may choose its own timeouts. */
     public static final long HELD_MILLIS = 10_000;
 
-    /** What the replica is asked to do. The ordinal is the code on the wire. */
+    /** What the replica is asked to do. */
     public enum Kind {
         /** Answer at once. If that answer has no changes, answer again at the first change. */
         HOLD,

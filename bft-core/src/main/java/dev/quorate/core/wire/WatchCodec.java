@@ -23,6 +23,10 @@ import java.util.Optional;
 
 /** WATCH and WATCH-REPLY, to payloads and back. */
 final class WatchCodec {
+    /** By their codes. */
+    private static final List<Watch.Kind> KINDS =
+            List.of(Watch.Kind.HOLD, Watch.Kind.POLL, Watch.Kind.POSITION, Watch.Kind.CANCEL);
+
     private static final int REPORT = 1;
     private static final int REFUSAL = 2;
     private static final int OVERLOADED = 3;
@@ -33,12 +37,12 @@ final class WatchCodec {
     private WatchCodec() {}
 
     static Watch watch(int sender, Wire.Watch wire) {
-        if (wire.getKind() < 0 || wire.getKind() >= Watch.Kind.values().length) {
+        if (wire.getKind() < 0 || wire.getKind() >= KINDS.size()) {
             throw new IllegalArgumentException("kind of watch " + wire.getKind());
         }
         return new Watch(
                 new RequestId(new ClientId(sender), number(wire.getSession()), number(wire.getNumber())),
-                Watch.Kind.values()[wire.getKind()],
+                KINDS.get(wire.getKind()),
                 new KeyRange(own(wire.getFrom()), Optional.of(own(wire.getTo())).filter(end -> !end.isEmpty())),
                 position(wire.getAfter()));
     }
@@ -103,12 +107,11 @@ final class WatchCodec {
         return Bytes.wrap(bytes);
     }
 
-    @SuppressWarnings("EnumOrdinal")
     static Wire.Watch write(Watch watch) {
         return Wire.Watch.newBuilder()
                 .setSession(watch.id().session())
                 .setNumber(watch.id().number())
-                .setKind(watch.kind().ordinal())
+                .setKind(KINDS.indexOf(watch.kind()))
                 .setFrom(share(watch.range().from()))
                 .setTo(share(watch.range().to().orElse(Bytes.EMPTY)))
                 .setAfter(watch.after().value())

@@ -152,7 +152,8 @@ public final class HeldWatches {
             for (Held held : watcher.held.values()) {
                 if (!held.isAsleep || held.quietUntil.isAfter(at)) {
                     continue;
-                } else if (held.isAhead || isChanged.test(held.watch.range())) {
+                }
+                if (held.isAhead || isChanged.test(held.watch.range())) {
                     wake(watcher, held); // One that is ahead is judged now: a later refusal would give a change away.
                 } else {
                     held.quietUntil = at;
