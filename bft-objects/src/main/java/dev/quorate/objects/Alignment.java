@@ -1,7 +1,6 @@
 package dev.quorate.objects;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /**
  * Finds the references of an array in an earlier version of it, each at most once. An insertion or a removal costs its length. It may
@@ -47,8 +46,8 @@ final class Alignment {
     private void skipDifference() {
         int endBefore = before.length - suffix;
         int endNow = now.length - suffix;
-        Map<Object, Integer> seenBefore = new IdentityHashMap<>(2);
-        Map<Object, Integer> seenNow = new IdentityHashMap<>(2);
+        IdentityHashMap<Object, Integer> seenBefore = new IdentityHashMap<>(2);
+        IdentityHashMap<Object, Integer> seenNow = new IdentityHashMap<>(2);
         for (int b = nextBefore, n = nextNow; nextBefore < endBefore && (b < endBefore || n < endNow); b++, n++) {
             if (b < endBefore) {
                 seenBefore.putIfAbsent(before[b], b);

@@ -86,7 +86,7 @@ final class ContainerClasses {
         } else if (container instanceof DelayQueue) {
             throw new UnfitException(
                     "a DelayQueue, which reads the machine's clock: use a PriorityQueue and the time of Agreed");
-        } else if (hasReads && container instanceof LinkedHashMap<?, ?> map && isAccessOrdered(map)) {
+        } else if (hasReads && isAccessOrdered(container)) {
             throw new UnfitException("a LinkedHashMap in access order, which a @ReadOnly method changes by a get: use"
                     + " insertion order, and remove and put an entry to move it to the end");
         }
@@ -113,7 +113,10 @@ final class ContainerClasses {
 
     /** Only its behavior shows it. */
     @SuppressWarnings({"unchecked", "ReturnValueIgnored"}) // The clone is discarded.
-    private static boolean isAccessOrdered(LinkedHashMap<?, ?> map) {
+    private static boolean isAccessOrdered(Object container) {
+        if (!(container instanceof LinkedHashMap<?, ?> map)) {
+            return false;
+        }
         Map<Object, Object> probe = (Map<Object, Object>) map.clone();
         try {
             probe.clear();

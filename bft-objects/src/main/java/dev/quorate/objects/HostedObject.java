@@ -79,14 +79,19 @@ final class HostedObject {
     /**
      * Executes a call, and returns the bytes of its result.
      *
+     * @param isOrdered whether all replicas execute it: not so for a fast read
      * @param checksReads whether to look if a {@link ReadOnly} method changes the state, which takes its time
      */
-    byte[] call(Call call, boolean checksReads) throws Exception {
+    byte[] call(Call call, boolean isOrdered, boolean checksReads) throws Exception {
         if (!call.signature().isReadOnly()) {
             return change(call);
-        } else if (!checksReads) {
-            return invoke(call);
+        } else if (checksReads) {
+            return checkedRead(call);
         }
+        return isOrdered ? orderedRead(call) : invoke(call);
+    }
+
+    private byte[] checkedRead(Call call) throws Exception {
         SortedMap<String, Bytes> before = state.presentBytes();
         try {
             return invoke(call);
@@ -100,29 +105,60 @@ final class HostedObject {
         }
     }
 
+    /** A change in spite of the annotation is the same at all replicas. It must reach their snapshots, or be undone. */
+    private byte[] orderedRead(Call call) throws Exception {
+        byte[] reply;
+        try {
+            reply = invoke(call);
+        } catch (Exception | Error e) {
+            if (!state.isUnchanged()) {
+                renew();
+            }
+            throw e;
+        }
+        if (!state.isUnchanged()) {
+            keep();
+        }
+        return reply;
+    }
+
     /** Keeps the rule of {@link PlainState}. An exception also rolls back the map's transaction. */
     private byte[] change(Call call) throws Exception {
         byte[] reply;
-        boolean isReplaced;
         try {
             reply = invoke(call);
             tables.flush();
-            isReplaced = state.settle();
         } catch (Exception | Error e) {
             if (call.signature().method().isAnnotationPresent(NotRolledBack.class)) {
-                state.settle();
-                throw e;
+                keep();
+            } else {
+                rollBack();
             }
-            // A cache may hold what the call wrote to a stored collection, even if no plain field has changed.
-            if (fields.hasCaches() || !state.isUnchanged()) {
-                renew();
-            }
+            throw e;
+        }
+        keep();
+        return reply;
+    }
+
+    /** Takes the plain fields as the last good state, or rolls back and throws if they could not be restored. */
+    private void keep() {
+        boolean isReplaced;
+        try {
+            isReplaced = state.settle();
+        } catch (RuntimeException | Error e) {
+            renew();
             throw e;
         }
         if (isReplaced && fields.mayCacheElements()) {
             renew(); // Otherwise a cache would go on using elements that are no longer in the state.
         }
-        return reply;
+    }
+
+    private void rollBack() {
+        // A cache may hold what the call wrote to a stored collection, even if no plain field has changed.
+        if (fields.hasCaches() || !state.isUnchanged()) {
+            renew();
+        }
     }
 
     /** Goes on with a new object in the last good state. */

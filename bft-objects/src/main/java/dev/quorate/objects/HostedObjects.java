@@ -37,7 +37,7 @@ final class HostedObjects {
 
     private final Methods methods = new Methods(this::namesOfPlainObjects);
     /** Looked up only. */
-    private final Map<Signature, HostedObject> targets = new IdentityHashMap<>();
+    private final IdentityHashMap<Signature, HostedObject> targets = new IdentityHashMap<>();
 
     private volatile Predicate<ClientId> provers = client -> false;
     /** When anything may have changed last. */
@@ -123,7 +123,7 @@ final class HostedObjects {
         current.begin(operation, isOrdered);
         tables.begin(state, !call.signature().isReadOnly());
         try {
-            return targets.get(call.signature()).call(call, isSimulated);
+            return targets.get(call.signature()).call(call, isOrdered, isSimulated);
         } catch (UnfitException e) {
             throw new OperationRefusedException(e.getMessage());
         } finally {

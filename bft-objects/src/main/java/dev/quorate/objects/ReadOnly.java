@@ -19,7 +19,8 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>A method that changes something in spite of its annotation lets the replicas' states diverge. A simulation finds it.
+ * <p>A method that changes something in spite of its annotation lets the replicas' states diverge in a cluster with {@code
+ * fastReads}. A simulation finds it.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

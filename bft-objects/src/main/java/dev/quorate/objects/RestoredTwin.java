@@ -31,10 +31,10 @@ final class RestoredTwin {
     private ObjectService restored;
 
     /** Either a reply or an exception. */
-    private record Outcome(byte[] reply, Exception failure) {
+    private record Outcome(Bytes reply, Exception failure) {
         static Outcome of(Callable<byte[]> call) {
             try {
-                return new Outcome(call.call(), null);
+                return new Outcome(Bytes.wrap(call.call()), null);
             } catch (Exception e) {
                 return new Outcome(null, e);
             }
@@ -45,12 +45,12 @@ final class RestoredTwin {
             if (failure instanceof OperationRefusedException refusal) {
                 return "refused: " + Bytes.wrap(refusal.reason());
             }
-            return failure == null ? Bytes.wrap(reply) : "failed";
+            return failure == null ? reply : "failed";
         }
 
         String inWords(Call call) {
             try {
-                return String.valueOf(failure == null ? call.signature().answer(reply) : failure);
+                return String.valueOf(failure == null ? call.signature().answer(reply.toArray()) : failure);
             } catch (Exception e) {
                 return e.toString();
             }
@@ -85,7 +85,7 @@ final class RestoredTwin {
         if (expected.failure != null) {
             throw expected.failure;
         }
-        return expected.reply;
+        return expected.reply.toArray();
     }
 
     private void compare(Call call, Outcome expected, Outcome actual) throws IOException {

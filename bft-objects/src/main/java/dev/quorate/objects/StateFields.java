@@ -46,6 +46,9 @@ final class StateFields {
         for (Class<?> type = example.getClass(); type != Object.class; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 try {
+                    if (StoredFields.isStored(field)) {
+                        requireNew(example, other);
+                    }
                     stateField(field, example, hasReads).ifPresent(each -> add(each, example, other));
                 } catch (UnfitException e) {
                     mistakes.add(type.getSimpleName() + "." + field.getName() + ": " + e.getMessage());
@@ -62,16 +65,22 @@ final class StateFields {
     }
 
     private void add(StateField field, Object example, Object other) {
-        if (example == other) {
-            throw new UnfitException(
-                    "the supplier returns the same object each time, but a restore and a rollback need a new one:"
-                            + " pass " + owner.getSimpleName() + "::new, or a lambda that calls the constructor");
-        } else if (field instanceof ContainerField) {
+        requireNew(example, other);
+        if (field instanceof ContainerField) {
             requireOwn(field.field(), example, other);
         }
         Names.requireNotDropped(owner, field.name());
         if (fields.putIfAbsent(field.name(), field) != null) {
             throw new UnfitException("another field is known as " + field.name() + ": rename one");
+        }
+    }
+
+    private void requireNew(Object example, Object other) {
+        if (example == other) {
+            throw new UnfitException(
+                    "the supplier returns the same object each time, but a restore and a rollback need a"
+                            + " new one: pass " + owner.getSimpleName()
+                            + "::new, or a lambda that calls the constructor");
         }
     }
 

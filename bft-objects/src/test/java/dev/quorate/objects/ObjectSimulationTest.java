@@ -129,7 +129,7 @@ class ObjectSimulationTest {
     }
 
     /** The order of both differs from process to process. */
-    private record Team(Set<String> members, Map<String, Integer> shifts) {
+    record Team(Set<String> members, Map<String, Integer> shifts) {
         Team {
             members = Set.copyOf(members);
             shifts = Map.copyOf(shifts);

@@ -3,10 +3,9 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.InvocationException;
+import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,15 +25,18 @@ import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What happens to plain fields at the start, at the end of a call, and in a restore. */
+/** What happens to plain fields at the start, and at the end of a call. */
 class PlainFieldsTest {
     interface Task {
         String run(String text);
     }
 
-    interface Readable extends Task {
+    interface TaskWithRead extends Task {
         @ReadOnly
         default void look() {}
     }
@@ -44,11 +47,13 @@ class PlainFieldsTest {
 
     // --- the start
 
+    @SuppressWarnings("UnusedVariable")
     private static final class Counting extends ArrayList<String> {
         int added;
     }
 
-    private static final class Unfit implements Readable {
+    @SuppressWarnings("UnusedVariable")
+    private static final class Unfit implements TaskWithRead {
         private static final List<String> EVERYBODYS = new ArrayList<>();
 
         final NavigableMap<String, Long> all = new TreeMap<>();
@@ -68,7 +73,7 @@ class PlainFieldsTest {
 
     @Test
     void whatCanNeverBeRestoredIsRefusedAtTheStart() {
-        assertThatThrownBy(() -> ObjectService.of(Readable.class, Unfit::new))
+        assertThatThrownBy(() -> ObjectService.of(TaskWithRead.class, Unfit::new))
                 .isInstanceOf(UnfitException.class)
                 .hasMessageContaining("Unfit.again: it holds the same collection as Unfit.all")
                 .hasMessageContaining("Unfit.head: a view")
@@ -79,6 +84,7 @@ class PlainFieldsTest {
                 .hasMessageContaining("Unfit.rows: unmodifiable");
     }
 
+    @SuppressWarnings("JdkObsolete")
     private static final class Unusual implements Task {
         private final Map<String, Long> recent = new LinkedHashMap<>(16, 0.75f, true) {
             @Override
@@ -113,6 +119,9 @@ class PlainFieldsTest {
         Unusual only = new Unusual();
         assertThatThrownBy(() -> ObjectService.of(Task.class, () -> only))
                 .hasMessageContaining("Unusual.recent: the supplier returns the same object");
+        CachedStore stored = new CachedStore();
+        assertThatThrownBy(() -> ObjectService.of(Task.class, () -> stored))
+                .hasMessageContaining("CachedStore.stored: the supplier returns the same object");
     }
 
     // --- orders
@@ -146,86 +155,86 @@ class PlainFieldsTest {
         assertThat(task.run("eve")).isEqualTo("[careless, bob, ann, eve] careless");
     }
 
-    /** Stands for a release that accepted any key. */
-    private static final class Lenient implements Task {
-        record Key(String group, String name) implements Comparable<Key> {
-            @Override
-            public int compareTo(Key other) {
-                return (group + name).compareTo(other.group + other.name);
-            }
-        }
-
-        private final Set<Key> keys = new TreeSet<>(List.of(new Key("a", null), new Key("b", "b")));
-        private final List<SortedSet<Key>> nested = new ArrayList<>(List.of(new TreeSet<>(keys)));
+    /** Any three keys that are far apart make a cycle, so a search depends on the shape of the tree. */
+    private static final class Subtracting implements Task {
+        private final Set<Integer> numbers = new TreeSet<>((one, other) -> one - other);
 
         @Override
-        public String run(String text) {
-            return keys + " " + nested;
+        public String run(String seed) {
+            Random random = new Random(seed.hashCode());
+            List<Boolean> found = numbers.stream().map(numbers::contains).toList();
+            int number = random.nextInt() * random.nextInt();
+            return found + " " + (numbers.add(number) && random.nextInt(3) == 0 && numbers.remove(number));
         }
     }
 
-    private static final class Strict implements Task {
-        record Key(String group, String name) implements Comparable<Key> {
-            @Override
-            public int compareTo(Key other) {
-                return Comparator.comparing(Key::group).thenComparing(Key::name).compare(this, other);
-            }
-        }
+    @Test
+    void aComparatorThatOverflowsIsWrongInTheSameWayEverywhere() {
+        Task task = replicated(Subtracting::new);
+        assertThat(IntStream.range(0, 100)
+                        .mapToObj(seed -> task.run("seed " + seed))
+                        .toList())
+                .anyMatch(found -> found.contains("false,"));
+    }
 
-        private final Set<Key> keys = new TreeSet<>();
-        private final List<SortedSet<Key>> nested = new ArrayList<>();
+    // --- calls that break their word
+
+    interface Visits {
+        @ReadOnly
+        int count(String page);
+
+        @NotRolledBack
+        void reset(String page);
+    }
+
+    private static final class Careless implements Visits {
+        private final Map<String, SortedSet<String>> visits = new TreeMap<>();
 
         @Override
-        public String run(String group) {
-            if (group.equals("purge")) {
-                keys.removeIf(key -> key.name() == null);
-            } else {
-                keys.add(new Key(group, group.equals("null") ? null : group));
+        public int count(String page) {
+            SortedSet<String> all = visits.computeIfAbsent(page, key -> new TreeSet<>());
+            all.add("visit " + all.size());
+            if (page.isEmpty()) {
+                throw new IllegalArgumentException();
             }
-            return keys.size() + " " + nested.get(0).size();
+            return 10 * visits.size() + all.size();
+        }
+
+        @Override
+        public void reset(String page) {
+            visits.put(page, page.equals("sorted") ? new TreeSet<>(Comparator.reverseOrder()) : new TreeSet<>());
+            throw new IllegalStateException();
         }
     }
 
-    private static Task restored(Supplier<? extends Task> earlier, Supplier<? extends Task> later) {
-        byte[] state = TwoReplicas.state(ObjectService.of(Task.class, earlier));
-        Supplier<ObjectService> services = () -> {
-            ObjectService service = ObjectService.of(Task.class, later);
-            try {
-                service.restore(new SnapshotReader(new ByteArrayInputStream(state)));
-            } catch (IOException e) {
-                throw new AssertionError(e);
+    /** Orders reads, as a cluster does by default, and restores the object before each call if asked to. */
+    private static Supplier<Visits> visits(boolean restores) {
+        ObjectService service = ObjectService.of(Visits.class, Careless::new);
+        Visits visits = ObjectClient.of(Visits.class, LocalClient.of(service));
+        return () -> {
+            if (restores) {
+                TwoReplicas.restore(service, TwoReplicas.state(service));
             }
-            return service;
+            return visits;
         };
-        return new TwoReplicas(services).proxy(Task.class);
     }
 
-    @Test
-    void aStoredKeyThatCannotBeComparedIsKeptButNoNewOneIsAccepted() {
-        Task task = restored(Lenient::new, Strict::new);
-        assertThat(task.run("c")).isEqualTo("3 2");
-        assertThatThrownBy(() -> task.run("null")).hasMessageContaining("Strict.keys: a key cannot be compared");
-        assertThatThrownBy(() -> task.run("a")).hasMessageContaining("SERVICE_FAILED");
-        assertThat(task.run("purge")).isEqualTo("2 2");
-        assertThat(task.run("a")).isEqualTo("3 2");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theChangesOfAnOrderedReadAreKeptUnlessItThrows(boolean restores) {
+        Supplier<Visits> visits = visits(restores);
+        assertThat(visits.get().count("home")).isEqualTo(11);
+        assertThatThrownBy(() -> visits.get().count("")).isInstanceOf(InvocationException.class);
+        assertThat(visits.get().count("home")).isEqualTo(12);
     }
 
-    private record Names(SortedSet<String> names) implements Task {
-        Names(Comparator<String> order) {
-            this(new TreeSet<>(order));
-            names.addAll(List.of("a", "b", "c"));
-        }
-
-        @Override
-        public String run(String name) {
-            return names.add(name) + " " + names;
-        }
-    }
-
-    @Test
-    void aVersionWithAnotherOrderSortsWhatIsStored() {
-        Task task = restored(() -> new Names(Comparator.naturalOrder()), () -> new Names(Comparator.reverseOrder()));
-        assertThat(task.run("a")).isEqualTo("false [c, b, a]");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatCannotBeRestoredIsUndoneEvenIfTheMethodIsNotRolledBack(boolean restores) {
+        Supplier<Visits> visits = visits(restores);
+        assertThatThrownBy(() -> visits.get().reset("kept")).hasMessageContaining("IllegalStateException");
+        assertThatThrownBy(() -> visits.get().reset("sorted")).hasMessageContaining("Careless.visits");
+        assertThat(visits.get().count("home")).isEqualTo(21);
     }
 
     // --- caches

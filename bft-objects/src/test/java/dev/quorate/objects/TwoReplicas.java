@@ -108,7 +108,7 @@ public final class TwoReplicas implements BftClient {
         byte[] state = state(steady);
         assertThat(state(restored)).isEqualTo(state);
         restored = services.get();
-        restore(state);
+        restore(restored, state);
         assertThat(state(restored)).isEqualTo(state);
         for (BooleanSupplier watch : List.copyOf(watches)) {
             if (watch.getAsBoolean()) {
@@ -191,9 +191,9 @@ public final class TwoReplicas implements BftClient {
         return bytes.toByteArray();
     }
 
-    private void restore(byte[] state) {
+    static void restore(ReplicatedService service, byte[] state) {
         try (SnapshotReader in = new SnapshotReader(new ByteArrayInputStream(state))) {
-            restored.restore(in);
+            service.restore(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -44,7 +44,7 @@ class RandomObjectsTest {
     @Test
     @Tag("long")
     void thisHoldsForManyTypes() throws Exception {
-        assertThat(run(500, 120)).isEqualTo("DIGEST2");
+        assertThat(run(500, 120)).isEqualTo("ce00d9be6163817c");
     }
 
     private String run(int types, int calls) throws Exception {
@@ -70,7 +70,7 @@ class RandomObjectsTest {
         try {
             return type.getConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError(e);
+            throw new LinkageError(type.getName(), e);
         }
     }
 
