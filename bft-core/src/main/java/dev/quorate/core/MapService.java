@@ -2,7 +2,6 @@ package dev.quorate.core;
 
 import dev.quorate.core.map.ServiceMap;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
@@ -101,12 +100,8 @@ public abstract class MapService implements ReplicatedService {
 
     /** See {@link #snapshot}. */
     @Override
-    public final Optional<StateView> freeze() {
-        try {
-            return Optional.of(map.freezeWhole());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    public Optional<StateView> freeze() throws IOException {
+        return Optional.of(map.freezeWhole());
     }
 
     /** Reads what {@link #snapshot} wrote. A replica does not call it. */

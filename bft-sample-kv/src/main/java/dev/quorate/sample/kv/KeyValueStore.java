@@ -19,6 +19,8 @@ import dev.quorate.sample.kv.KvResult.Refused;
 import dev.quorate.sample.kv.layout.KvLayout;
 import dev.quorate.sample.kv.legacy.Migration;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
 
 /**
  * An ordered key-value store. The library keeps its entries, so it only executes operations.
@@ -122,6 +124,16 @@ public final class KeyValueStore extends MapService {
     @Override
     protected boolean isMapInUse() {
         return migration.hasBegun();
+    }
+
+    /** Declares no exception, because programs call it without one. */
+    @Override
+    public Optional<StateView> freeze() {
+        try {
+            return super.freeze();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
