@@ -90,7 +90,9 @@ class WatchStepsTest {
         put("closed");
         hold(1, "a", 2);
 
-        assertThat(put("b")).singleElement().isInstanceOf(WatchReply.Refusal.class);
+        assertThat(put("b")).isEmpty();
+        assertThat(put("a")).isEmpty();
+        assertThat(hold(1, "a", 2)).singleElement().isInstanceOf(WatchReply.Refusal.class);
     }
 
     @Test
@@ -135,12 +137,17 @@ class WatchStepsTest {
     }
 
     @Test
-    void aPermissionThatIsWithdrawnEndsAHeldWatch() {
+    void aPermissionThatIsWithdrawnEndsAHeldWatchAtItsRenewal() {
         hold(1, "a", 0);
         put("closed");
 
-        assertThat(put("a")).singleElement().isInstanceOf(WatchReply.Refusal.class);
-        assertThat(put("a")).isEmpty();
+        assertThat(put("a")).as("a refusal now would give the change away").isEmpty();
+        for (int number = 2; number <= Watch.MAX_PER_CLIENT; number++) {
+            hold(number, "b", 99);
+        }
+        assertThat(hold(9999, "b", 99)).as("and so would a free place").containsExactly(new WatchReply.Overloaded());
+        carryOut(replica.on(Steps.TICK).effects());
+        assertThat(hold(1, "a", 0)).singleElement().isInstanceOf(WatchReply.Refusal.class);
     }
 
     @Test

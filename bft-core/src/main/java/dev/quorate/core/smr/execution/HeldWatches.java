@@ -54,8 +54,8 @@ public final class HeldWatches {
         private SequenceNumber quietUntil;
         private boolean isAsleep;
 
-        /** Whether it begins beyond what was executed, so that the service has not judged it yet. */
-        private boolean isAhead;
+        /** Whether its WATCH has been answered, so that a further answer would be caused by a change. */
+        private boolean isAnswered;
 
         private Held(Watch watch, long lastTick) {
             this.watch = watch;
@@ -153,8 +153,8 @@ public final class HeldWatches {
                 if (!held.isAsleep || held.quietUntil.isAfter(at)) {
                     continue;
                 }
-                if (held.isAhead || isChanged.test(held.watch.range())) {
-                    wake(watcher, held); // One that is ahead is judged now: a later refusal would give a change away.
+                if (isChanged.test(held.watch.range())) {
+                    wake(watcher, held);
                 } else {
                     held.quietUntil = at;
                 }
@@ -207,22 +207,24 @@ public final class HeldWatches {
 
     private void answer(Watcher watcher, Held held, WatchReply.Content content) {
         RequestId id = held.watch.id();
-        boolean sleeps = false;
+        boolean stays = false;
         if (content instanceof WatchReply.Report report) {
             boolean continues = report.since().equals(held.quietUntil);
             held.since = continues ? held.since : report.since();
-            sleeps = held.watch.kind() == Watch.Kind.HOLD && report.changes().isEmpty();
+            stays = held.watch.kind() == Watch.Kind.HOLD && report.changes().isEmpty();
             send(id, new WatchReply.Report(held.since, report.changes(), report.position(), report.executed()));
             held.quietUntil = report.position();
-            held.isAhead = report.position().isAfter(report.executed());
-        } else {
+        } else if (!held.isAnswered) {
             send(id, content);
+        } else {
+            stays = true; // A refusal now, or a free place, would give the change away. The next WATCH is refused.
         }
+        held.isAnswered = true;
         if (watcher.held.get(id) != held) {
             return; // A later WATCH has replaced it, and gets an answer of its own.
-        } else if (sleeps) {
+        } else if (stays) {
             watcher.due.remove(id);
-            held.isAsleep = true;
+            held.isAsleep = content instanceof WatchReply.Report;
         } else {
             forget(watcher, id);
         }
