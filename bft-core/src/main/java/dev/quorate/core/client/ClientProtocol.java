@@ -114,7 +114,7 @@ public final class ClientProtocol {
         this.self = self;
         this.session = session;
         this.parts = parts;
-        this.watches = new PendingWatches(self, session);
+        this.watches = new PendingWatches(self, session, disconnected);
         configure(config, sealer);
         this.accepted = new AcceptedResults(maxOutstanding);
     }

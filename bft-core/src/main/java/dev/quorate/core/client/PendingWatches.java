@@ -31,6 +31,7 @@ import java.util.TreeSet;
  *   <li>It names only positions that as many replicas have executed as a result needs. So a later fast read is not older.
  *   <li>The watch is stuck if {@code n-f} replicas are beyond the cursor, but do not agree. That is a gap if all replicas are beyond
  *       it, or if the watch is still stuck one retry after asking again. The others may be faulty, so it cannot wait for them.
+ *   <li>A call that does not wait ends once its position {@linkplain #isRecent is recent}, or else at the next retry.
  *   <li>A refusal counts if {@code n-f} replicas refuse, since a replica that lags judges by an old state.
  *   <li>Each retry repeats the WATCH to the replicas that are not known to hold it. Now and then it goes to all, as a renewal.
  * </ol>
@@ -76,6 +77,10 @@ final class PendingWatches {
 
     private final ClientId self;
     private final long session;
+
+    /** The replicas to which the channel broke. The client keeps this up to date. */
+    private final Set<ReplicaId> disconnected;
+
     private ClusterConfig config;
     private Sealer sealer;
     private int witnesses;
@@ -87,9 +92,10 @@ final class PendingWatches {
     private long retriesPerRenewal;
     private long retriesUntilTimeout;
 
-    PendingWatches(ClientId self, long session) {
+    PendingWatches(ClientId self, long session, Set<ReplicaId> disconnected) {
         this.self = self;
         this.session = session;
+        this.disconnected = disconnected;
     }
 
     /**
@@ -206,8 +212,8 @@ final class PendingWatches {
 
     private void judgeReports(Open watch, List<ClientEffect> effects) {
         if (watch.kind == Watch.Kind.POSITION) {
-            if (watch.quiet.size() >= available()) {
-                tell(watch, new MapChanges(List.of(), executed(watch), false), effects);
+            if (watch.quiet.size() >= available() && isRecent(watch, executed(watch))) {
+                tellPosition(watch, effects);
             }
             return;
         }
@@ -221,10 +227,18 @@ final class PendingWatches {
             tellGap(watch, effects);
         } else if (watch.kind == Watch.Kind.POLL
                 && watch.quiet.size() >= available()
+                && isRecent(watch, watch.cursor)
                 && !watch.reports.haveChanges()
                 && mayEndQuietly(watch)) {
             tell(watch, agreed, effects);
         }
+    }
+
+    /** Whether a correct replica is no further, or no more answers can come. Otherwise one replica could hold the position back. */
+    private boolean isRecent(Open watch, SequenceNumber position) {
+        return watch.reports.notBeyond(position) > config.f()
+                || config.replicas().stream()
+                        .allMatch(replica -> watch.quiet.contains(replica.id()) || disconnected.contains(replica.id()));
     }
 
     private SequenceNumber executed(Open watch) {
@@ -262,6 +276,8 @@ final class PendingWatches {
             tellGap(watch, effects);
         } else if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch)) {
             tell(watch, new MapChanges(List.of(), watch.cursor, false), effects);
+        } else if (watch.kind == Watch.Kind.POSITION && watch.quiet.size() >= available()) {
+            tellPosition(watch, effects);
         } else if (++watch.silentRetries >= retriesUntilTimeout) {
             abandon(watch, List.of(new ClientEffect.Fail(ticket, Reason.TIMEOUT)), effects);
         } else {
@@ -308,6 +324,10 @@ final class PendingWatches {
         if (watch != null) {
             abandon(watch, List.of(), effects);
         }
+    }
+
+    private void tellPosition(Open watch, List<ClientEffect> effects) {
+        tell(watch, new MapChanges(List.of(), executed(watch), false), effects);
     }
 
     private void tellGap(Open watch, List<ClientEffect> effects) {

@@ -43,6 +43,13 @@ final class WatchReports {
         return executedBy(replicas).filter(at -> at.isAfter(position)).isPresent();
     }
 
+    /** How many replicas claim to have executed no more than {@code position}. */
+    long notBeyond(SequenceNumber position) {
+        return reports.values().stream()
+                .filter(report -> !report.executed().isAfter(position))
+                .count();
+    }
+
     /** Whether any replica claims a change. */
     boolean haveChanges() {
         return reports.values().stream().anyMatch(report -> !report.changes().isEmpty());
