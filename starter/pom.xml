@@ -40,6 +40,18 @@
       <groupId>dev.quorate</groupId>
       <artifactId>bft-monitor</artifactId>
     </dependency>
+    <!-- Keeps stored collections on disk. Without it, they are on the heap. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-state-rocksdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- Commands that watch and change a cluster. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-operator</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
@@ -47,6 +59,11 @@
       <scope>runtime</scope>
     </dependency>
 
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-simulator</artifactId>
@@ -99,6 +116,16 @@
                     <exclude>META-INF/NOTICE*</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>module-info.class</exclude>
+                  </excludes>
+                </filter>
+                <!-- RocksDB stays for x86-64 and ARM only. Remove a line if you run on that processor. -->
+                <filter>
+                  <artifact>org.rocksdb:rocksdbjni</artifact>
+                  <excludes>
+                    <exclude>*linux32*</exclude>
+                    <exclude>*ppc64le*</exclude>
+                    <exclude>*riscv64*</exclude>
+                    <exclude>*s390x*</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -15,6 +15,7 @@ public final class NewCluster {
     public static void main(String... args) throws IOException {
         Protocol protocol = Protocol.valueOf(args[1].toUpperCase(Locale.ROOT));
         List<String> addresses = List.of(args).subList(2, args.length);
-        ClusterFolder.create(Path.of(args[0]), Choices.of(protocol), addresses, 1);
+        ClusterFolder folder = ClusterFolder.create(Path.of(args[0]), Choices.of(protocol), addresses, 1);
+        folder.addAdministrators(1, 1); // admin-0.key signs changes of the running cluster.
     }
 }

@@ -8,7 +8,7 @@ public interface Seats {
     /** Books a seat; false if somebody has it already. */
     boolean book(String seat, String name);
 
-    /** Who has which seat. */
+    /** Who has which seat. A result has to fit into maxResultBytes, so a large plan needs a method that returns pages. */
     @ReadOnly
     SortedMap<String, String> booked();
 }

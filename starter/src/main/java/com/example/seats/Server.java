@@ -12,13 +12,17 @@ import java.nio.file.Path;
 public final class Server {
     private Server() {}
 
+    /** A new instance of the service, for one replica. */
+    static ObjectService service() {
+        return ObjectService.of(Seats.class, SeatPlan::new);
+    }
+
     public static void main(String... args) throws IOException {
         ReplicaEndpoint endpoint = ReplicaEndpoint.start(new InetSocketAddress(args[2], Integer.parseInt(args[3])));
         Replica replica = new ClusterFolder(Path.of(args[0]))
-                .start(
-                        Integer.parseInt(args[1]),
-                        ObjectService.of(Seats.class, SeatPlan::new),
-                        builder -> builder.listener(endpoint.listener()));
+                .start(Integer.parseInt(args[1]), service(), builder -> builder.listener(endpoint.listener()));
         endpoint.watch(replica);
+        // Stops at a checkpoint, so that another version of the service can start on this store.
+        Runtime.getRuntime().addShutdownHook(new Thread(replica::close));
     }
 }

@@ -1,0 +1,39 @@
+package com.example.seats;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.ObjectClient;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Each test gets four real replicas in this process. */
+class SeatsTest {
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Server::service).build();
+
+    @Test
+    void aSeatIsBookedOnceAlsoIfThePrimaryFails() {
+        Seats seats = ObjectClient.of(Seats.class, cluster.client(0));
+        assertTrue(seats.book("12A", "ann"));
+
+        cluster.kill(cluster.primary());
+
+        assertFalse(seats.book("12A", "bob"));
+        assertEquals(Map.of("12A", "ann"), seats.booked());
+    }
+
+    @Test
+    void bookingsSurviveARestartOfAllReplicas() {
+        Seats seats = ObjectClient.of(Seats.class, cluster.client(0));
+        seats.book("12A", "ann");
+
+        cluster.stopAll();
+        cluster.startAll();
+
+        assertEquals(Map.of("12A", "ann"), seats.booked());
+    }
+}
