@@ -51,6 +51,13 @@
       <groupId>dev.quorate</groupId>
       <artifactId>bft-operator</artifactId>
       <scope>runtime</scope>
+      <exclusions>
+        <!-- Faster signatures, which need options for Java: see Quorate's guide to sizing. -->
+        <exclusion>
+          <groupId>dev.quorate</groupId>
+          <artifactId>bft-crypto-native</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
