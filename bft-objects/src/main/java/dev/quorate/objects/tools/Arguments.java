@@ -105,7 +105,7 @@ final class Arguments {
         present(span, what);
         require(
                 !span.isNegative() && span.compareTo(longest) <= 0,
-                what + " lasts 0 to " + longest.toSeconds() + " seconds, not " + span.getSeconds());
+                what + " lasts 0 to " + longest.toSeconds() + " seconds, not " + span.toSeconds());
     }
 
     static void grants(List<Grant> grants) {

@@ -25,12 +25,16 @@ interface ToolboxCalls {
     record Use(ObjectId id, int count, String type, String accepted) {}
 
     /**
+     * A map's value or a queue's item.
+     *
      * @param type the shape with which it was written; empty if it comes from the earlier release
      * @param version an entry's version, or an item's number
      */
     record Value(String type, byte[] bytes, long version) {}
 
     /**
+     * What a client asks for.
+     *
      * @param holder the name that the client gives itself
      * @param place how long to keep a place in line; zero to leave the line unless the lease is there now
      * @param margin is added to the lease and to the place, for clock skew
@@ -47,12 +51,12 @@ interface ToolboxCalls {
      */
     record Turn(long fencing, Optional<Value> item, int client, long place, LineState line, Instant now) {}
 
-    /** @param next the fencing number after which the next page begins; 0 if there is none */
+    /** A page of holders. The next one begins after the fencing number {@code next}, which is 0 on the last page. */
     record Holders(List<Permits.Holder> holders, long next, LineState line, Instant now) {}
 
     record Keys(List<String> keys, boolean hasMore) {}
 
-    /** @param left how many rejected items remain */
+    /** How many rejected items a call has taken, and how many are left. */
     record Taken(int count, long left) {}
 
     /** What becomes of an item when its lease is released. */

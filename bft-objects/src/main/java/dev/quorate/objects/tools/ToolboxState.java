@@ -112,6 +112,7 @@ abstract class ToolboxState {
     }
 
     /** For a loop that ends early. */
+    @SuppressWarnings("StreamToIterable") // Each caller iterates once.
     static <T> Iterable<T> each(Stream<T> stream) {
         return stream::iterator;
     }

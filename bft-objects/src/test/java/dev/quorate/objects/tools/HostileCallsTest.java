@@ -60,11 +60,11 @@ class HostileCallsTest {
         UUID ticket = pick(random, List.of(new UUID(0, 1), new UUID(0, 2)), Arrays.asList((UUID) null));
         long number = pick(random, List.of(0L, 1L, -1L), List.of(Long.MIN_VALUE, Long.MAX_VALUE));
         byte[] value = pick(random, List.of(new byte[1], new byte[500]), Arrays.asList(null, new byte[0]));
-        Access access =
-                Access.ownerOnly().allow(Permission.values()[random.nextInt(3)], new ClientId(random.nextInt(4)));
+        Access access = Access.ownerOnly()
+                .allow(List.of(Permission.values()).get(random.nextInt(3)), new ClientId(random.nextInt(4)));
         switch (random.nextInt(20)) {
             case 0 -> calls.renew(id, ticket, span(random), span(random));
-            case 1, 2, 3 -> calls.release(id, ticket, Fate.values()[random.nextInt(3)]);
+            case 1, 2, 3 -> calls.release(id, ticket, List.of(Fate.values()).get(random.nextInt(3)));
             case 4 -> calls.holders(id, number);
             case 5, 6 -> calls.enqueue(new Use(new ObjectId(Kind.QUEUE, name), 1, "String", type), value);
             case 7 -> calls.takeRejected(id, random.nextBoolean());

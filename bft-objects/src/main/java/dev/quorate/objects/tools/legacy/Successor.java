@@ -8,7 +8,7 @@ public interface Successor {
     /** A longer value moves in parts of this length, the last part first. */
     int PART_BYTES = 900_000;
 
-    /** @param item the number of the item that is held, or 0 */
+    /** A lease that is held. Its {@code item} is the number of a queue's item, or 0. */
     record Lease(String pool, int client, UUID ticket, Leases.Wish wish, long fencing, Instant until, long item) {}
 
     /** Whether the earlier interfaces still work on the earlier data. */
