@@ -75,7 +75,7 @@ public final class Lease implements AutoCloseable {
 
     private CompletableFuture<Boolean> sendRenewal() {
         long asked = caller.waiter().now();
-        return caller.send(calls -> calls.renew(id, ticket, duration, caller.margin()))
+        return caller.send(calls -> calls.renew(id, ticket, fencing(), duration, caller.margin()))
                 .thenApply(isRenewed -> renewed(asked, isRenewed));
     }
 
@@ -108,7 +108,7 @@ public final class Lease implements AutoCloseable {
         if (!isOver) {
             isOver = true;
             try {
-                caller.call(calls -> calls.release(id, ticket, Fate.RETURNED));
+                caller.call(calls -> calls.release(id, ticket, fencing(), Fate.RETURNED));
             } catch (InvocationException e) {
                 // It runs out.
             }
@@ -118,7 +118,7 @@ public final class Lease implements AutoCloseable {
     /** Removes an item for good; false if the lease had run out, so that somebody else may get it. */
     boolean done() {
         isOver = true;
-        return caller.call(calls -> calls.release(id, ticket, Fate.DONE));
+        return caller.call(calls -> calls.release(id, ticket, fencing(), Fate.DONE));
     }
 
     @Override

@@ -131,7 +131,8 @@ final class Line {
         }
         if (asking != null) {
             var unused = asking.handle((turn, failure) -> ticket)
-                    .thenCompose(same -> caller.send(calls -> calls.release(use.id(), ticket, Fate.RETURNED)));
+                    .thenCompose(same ->
+                            caller.send(calls -> calls.release(use.id(), ticket, ToolboxCalls.ANY, Fate.RETURNED)));
         }
     }
 }

@@ -32,6 +32,9 @@ final class LineTable {
     /** How long a client has to take a lease when its turn has come. After that, it counts as gone. */
     static final Duration OFFER = Duration.ofSeconds(5);
 
+    /** How long a party has to learn that its barrier has opened. Nobody waits for it, so it may outlast an outage. */
+    static final Duration PASSAGE = Duration.ofMinutes(10);
+
     /** How many tickets one call ends or serves in each of its loops. */
     private static final int STEP = 32;
 
@@ -66,11 +69,7 @@ final class LineTable {
         Ticket asked = live(key).orElseGet(() -> join(key, wish.holder(), header, placeEnd));
         serve(header);
         if (id.kind() == Kind.BARRIER && canServe(header) && firstExpired().isEmpty()) {
-            for (int party = 0; party < header.count(); party++) {
-                TicketKey next = firstWaiter().orElseThrow().getValue();
-                Ticket ticket = state.tickets.get(next).orElseThrow();
-                grant(next, ticket, ticket.until());
-            }
+            openBarrier(header);
         }
         Ticket ticket = state.tickets.get(key).orElseThrow();
         if (ticket.isHeld()) {
@@ -89,16 +88,21 @@ final class LineTable {
                 now);
     }
 
-    boolean renew(TicketKey key, Duration duration) {
-        Optional<Ticket> lease = live(key).filter(Ticket::isHeld);
+    boolean renew(TicketKey key, long fencing, Duration duration) {
+        Optional<Ticket> lease = live(key).filter(ticket -> ticket.isHeld() && ticket.has(fencing));
         lease.ifPresent(ticket -> extend(key, ticket, now.plus(duration)));
         return lease.isPresent();
     }
 
-    boolean release(TicketKey key, Fate fate) {
-        Optional<Ticket> found = live(key);
+    boolean release(TicketKey key, long fencing, Fate fate) {
+        Optional<Ticket> found = live(key).filter(ticket -> ticket.has(fencing));
         found.ifPresent(ticket -> end(key, ticket, fate));
         return found.isPresent();
+    }
+
+    /** Deletes some items that nobody holds. Returns whether all of them are gone, and all tickets that have run out. */
+    boolean clear() {
+        return items.clear() && firstExpired().isEmpty();
     }
 
     Holders holders(long after) {
@@ -202,13 +206,28 @@ final class LineTable {
         for (int step = 0; step < STEP && id.kind() != Kind.BARRIER && canServe(header); step++) {
             TicketKey key = firstWaiter().orElseThrow().getValue();
             Ticket ticket = state.tickets.get(key).orElseThrow();
-            if (ticket.until().isAfter(now)
-                    && state.catalog().permits(key.client(), id, Optional.of(header), Permission.ACQUIRE)) {
+            if (ticket.until().isAfter(now) && mayAcquire(key, header)) {
                 grant(key, ticket, now.plus(OFFER));
             } else {
                 end(key, ticket, Fate.RETURNED);
             }
         }
+    }
+
+    /** Lets the first ones in line pass. If some of them have lost their permission, it ends their places instead. */
+    private void openBarrier(Header header) {
+        List<TicketKey> parties =
+                state.waiters.values(Slot.after(id, 0)).limit(header.count()).toList();
+        List<TicketKey> barred =
+                parties.stream().filter(key -> !mayAcquire(key, header)).toList();
+        barred.forEach(key -> end(key, state.tickets.get(key).orElseThrow(), Fate.RETURNED));
+        if (barred.isEmpty()) {
+            parties.forEach(key -> grant(key, state.tickets.get(key).orElseThrow(), now.plus(PASSAGE)));
+        }
+    }
+
+    private boolean mayAcquire(TicketKey key, Header header) {
+        return state.catalog().permits(key.client(), id, Optional.of(header), Permission.ACQUIRE);
     }
 
     private void grant(TicketKey key, Ticket ticket, Instant until) {

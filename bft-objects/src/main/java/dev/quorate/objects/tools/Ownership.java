@@ -9,7 +9,7 @@ import java.util.Optional;
  * Restricts and deletes an object of the {@link Toolbox}. Thread-safe.
  *
  * <p>Only an object whose name is {@linkplain ToolboxRules#reserve reserved} is owned by its creator. All others are common property:
- * every client may use and clear them, and only an administrator may restrict them. So nobody can lock others out by being first.
+ * every client may use and clear them, and only an administrator may restrict them. So being first gives a client no rights.
  * A client that lacks the right gets an {@link InvocationException} with the reason {@code REFUSED}.
  */
 public final class Ownership {
@@ -41,7 +41,10 @@ public final class Ownership {
         clear(false);
     }
 
-    /** {@linkplain #clear Clears} the object. It then ceases to exist, with its permissions, as soon as its last lease has ended. */
+    /**
+     * {@linkplain #clear Clears} the object. It then ceases to exist, with its permissions, as soon as it is empty and its last lease
+     * has ended. Every client that may use the name can then watch a map's recent values, so only clear a map that held secrets.
+     */
     public void delete() {
         clear(true);
     }

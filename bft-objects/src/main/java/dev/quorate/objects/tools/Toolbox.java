@@ -100,7 +100,7 @@ public final class Toolbox {
      */
     public boolean meet(String name, int parties, Duration wait) throws InterruptedException {
         Optional<Lease> met =
-                new Line(caller, use(Kind.BARRIER, name, parties), Optional.empty(), Duration.ofSeconds(1)).await(wait);
+                new Line(caller, use(Kind.BARRIER, name, parties), Optional.empty(), LineTable.PASSAGE).await(wait);
         met.ifPresent(Lease::close);
         return met.isPresent();
     }

@@ -56,25 +56,25 @@ final class ToolboxBook extends ToolboxState implements ToolboxCalls {
     }
 
     @Override
-    public boolean renew(ObjectId id, UUID ticket, Duration lease, Duration margin) {
+    public boolean renew(ObjectId id, UUID ticket, long fencing, Duration lease, Duration margin) {
         Arguments.lease(lease, margin);
         TicketKey key = ticketKey(id, ticket);
         catalog.require(key.client(), id, Permission.ACQUIRE);
         LineTable line = lineOf(id);
-        boolean isHeld = line.renew(key, lease.plus(margin));
+        boolean isHeld = line.renew(key, fencing, lease.plus(margin));
         line.settle();
         return isHeld;
     }
 
     @Override
-    public boolean release(ObjectId id, UUID ticket, Fate fate) {
+    public boolean release(ObjectId id, UUID ticket, long fencing, Fate fate) {
         Arguments.present(fate, "the item's fate");
         TicketKey key = ticketKey(id, ticket);
         if (!tickets.containsKey(key)) {
             return false;
         }
         LineTable line = lineOf(id);
-        boolean wasThere = line.release(key, fate);
+        boolean wasThere = line.release(key, fencing, fate);
         line.settle();
         return wasThere;
     }
@@ -254,8 +254,7 @@ final class ToolboxBook extends ToolboxState implements ToolboxCalls {
         if (id.kind() == Kind.COUNTER) {
             set(id, 0);
         }
-        boolean isDone =
-                id.kind() == Kind.MAP ? maps.clear(id.name()) : line.items().clear();
+        boolean isDone = id.kind() == Kind.MAP ? maps.clear(id.name()) : line.clear();
         if (isDone && deletes) {
             catalog.unpin(id);
         }

@@ -12,9 +12,14 @@ import java.util.concurrent.CompletableFuture;
 /**
  * What a {@link Toolbox} asks of the replicas. A client names each request for a lease by a random ticket, so it may ask again after
  * an unknown outcome. Tickets of different clients are unrelated.
+ *
+ * <p>A request that is executed late may get a second lease for its ticket. So a holder also passes the fencing number of its lease.
  */
 @SuppressWarnings("ArrayRecordComponent") // These records are carried, and never compared.
 interface ToolboxCalls {
+    /** In place of a fencing number: whatever the ticket has. */
+    long ANY = 0;
+
     /**
      * An object, and what the caller takes it to be. If it does not exist, this defines it.
      *
@@ -72,10 +77,10 @@ interface ToolboxCalls {
     Turn ask(Use use, UUID ticket, Wish wish) throws Refusal;
 
     /** Returns false if the lease has run out. */
-    boolean renew(ObjectId id, UUID ticket, Duration lease, Duration margin) throws Refusal;
+    boolean renew(ObjectId id, UUID ticket, long fencing, Duration lease, Duration margin) throws Refusal;
 
     /** Gives up a lease or a place in line; false if there was neither. Needs no permission. */
-    boolean release(ObjectId id, UUID ticket, Fate fate) throws Refusal;
+    boolean release(ObjectId id, UUID ticket, long fencing, Fate fate) throws Refusal;
 
     /** Ordered, because leases end by the agreed time. */
     Holders holders(ObjectId id, long after) throws Refusal;
@@ -137,9 +142,9 @@ interface ToolboxCalls {
     interface Later {
         CompletableFuture<Turn> ask(Use use, UUID ticket, Wish wish);
 
-        CompletableFuture<Boolean> renew(ObjectId id, UUID ticket, Duration lease, Duration margin);
+        CompletableFuture<Boolean> renew(ObjectId id, UUID ticket, long fencing, Duration lease, Duration margin);
 
-        CompletableFuture<Boolean> release(ObjectId id, UUID ticket, Fate fate);
+        CompletableFuture<Boolean> release(ObjectId id, UUID ticket, long fencing, Fate fate);
 
         CompletableFuture<Holders> holders(ObjectId id, long after);
 

@@ -71,6 +71,10 @@ abstract class ToolboxState {
         boolean isHeld() {
             return fencing > 0;
         }
+
+        boolean has(long number) {
+            return number == ToolboxCalls.ANY || number == fencing;
+        }
     }
 
     record Expiry(ObjectId id, Instant until, long place) {}

@@ -85,7 +85,7 @@ public final class WorkQueue<T> {
                 System.Logger.Level.WARNING,
                 "Set aside an item of the " + id + " that this client cannot read: see WorkQueue.retryRejected",
                 cause);
-        var unused = caller.send(calls -> calls.release(id, ticket, Fate.REJECTED));
+        var unused = caller.send(calls -> calls.release(id, ticket, ToolboxCalls.ANY, Fate.REJECTED));
     }
 
     /** How many items are waiting, excluding those in progress and those set aside. */

@@ -94,8 +94,10 @@ class BoundsTest {
         bad.put(
                 "Toolbox.of has 600000",
                 () -> calls.ask(lock, ticket, new Wish("x".repeat(600_000), MINUTE, MINUTE, MARGIN)));
-        bad.put("a lease lasts", () -> calls.renew(lock.id(), ticket, Toolbox.FOREVER, MARGIN));
-        bad.put("the margin for clock skew lasts", () -> calls.renew(lock.id(), ticket, MINUTE, MARGIN.negated()));
+        bad.put("a lease lasts", () -> calls.renew(lock.id(), ticket, ToolboxCalls.ANY, Toolbox.FOREVER, MARGIN));
+        bad.put(
+                "the margin for clock skew lasts",
+                () -> calls.renew(lock.id(), ticket, ToolboxCalls.ANY, MINUTE, MARGIN.negated()));
         bad.put("a permission must not be null", () -> calls.restrict(lock, Collections.singletonList(null)));
 
         bad.forEach((reason, call) -> assertThatThrownBy(call::run).hasMessageContaining(reason));

@@ -63,8 +63,10 @@ class HostileCallsTest {
         Access access = Access.ownerOnly()
                 .allow(List.of(Permission.values()).get(random.nextInt(3)), new ClientId(random.nextInt(4)));
         switch (random.nextInt(20)) {
-            case 0 -> calls.renew(id, ticket, span(random), span(random));
-            case 1, 2, 3 -> calls.release(id, ticket, List.of(Fate.values()).get(random.nextInt(3)));
+            case 0 -> calls.renew(id, ticket, ToolboxCalls.ANY, span(random), span(random));
+            case 1, 2, 3 ->
+                calls.release(
+                        id, ticket, ToolboxCalls.ANY, List.of(Fate.values()).get(random.nextInt(3)));
             case 4 -> calls.holders(id, number);
             case 5, 6 -> calls.enqueue(new Use(new ObjectId(Kind.QUEUE, name), 1, "String", type), value);
             case 7 -> calls.takeRejected(id, random.nextBoolean());

@@ -122,7 +122,8 @@ class PermitsTest {
             int number = ticket;
             ask(others, LOCK, number);
             scene.after(
-                    SECOND.multipliedBy(number + 1), () -> others.release(LOCK.id(), new UUID(0, number), Fate.DONE));
+                    SECOND.multipliedBy(number + 1),
+                    () -> others.release(LOCK.id(), new UUID(0, number), ToolboxCalls.ANY, Fate.DONE));
         }
         int before = scene.calls();
 
@@ -174,7 +175,7 @@ class PermitsTest {
             assertThat(ask(calls, LOCK, ticket).fencing()).isZero();
         }
 
-        calls.release(LOCK.id(), new UUID(0, 1), Fate.RETURNED);
+        calls.release(LOCK.id(), new UUID(0, 1), ToolboxCalls.ANY, Fate.RETURNED);
         assertThat(ask(calls, LOCK, 3).fencing()).isZero();
         assertThat(ask(calls, LOCK, 2).fencing()).isPositive();
     }
@@ -183,8 +184,10 @@ class PermitsTest {
     void aTicketIsOfUseToItsClientOnly() {
         ask(scene.raw(0), LOCK, 1);
         ToolboxCalls thief = scene.raw(1);
-        assertThat(thief.release(LOCK.id(), new UUID(0, 1), Fate.DONE)).isFalse();
-        assertThat(thief.renew(LOCK.id(), new UUID(0, 1), MINUTE, MARGIN)).isFalse();
+        assertThat(thief.release(LOCK.id(), new UUID(0, 1), ToolboxCalls.ANY, Fate.DONE))
+                .isFalse();
+        assertThat(thief.renew(LOCK.id(), new UUID(0, 1), ToolboxCalls.ANY, MINUTE, MARGIN))
+                .isFalse();
         assertThat(ask(thief, LOCK, 1).fencing()).isZero();
     }
 
