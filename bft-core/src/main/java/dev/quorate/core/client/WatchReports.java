@@ -16,7 +16,11 @@ import java.util.stream.Stream;
 final class WatchReports {
     private final Map<ReplicaId, Report> reports = new TreeMap<>();
 
+    /** Computed once: otherwise each small message of a faulty replica would make the client add up all its large ones. */
+    private final Map<ReplicaId, Long> weights = new TreeMap<>();
+
     void put(ReplicaId replica, Report report) {
+        weights.put(replica, report.weight());
         reports.put(replica, report);
     }
 
@@ -30,7 +34,7 @@ final class WatchReports {
 
     /** See {@link Report#weight}; 0 if the replica has no report here. */
     long weight(ReplicaId replica) {
-        return reports.containsKey(replica) ? reports.get(replica).weight() : 0;
+        return reports.containsKey(replica) ? weights.get(replica) : 0;
     }
 
     /** The highest position that so many replicas claim to have executed; empty if fewer have reported. */

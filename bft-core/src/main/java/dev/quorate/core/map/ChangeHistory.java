@@ -7,10 +7,12 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -27,21 +29,33 @@ public final class ChangeHistory {
     /** About what a change takes on the heap beside its key and value. */
     private static final int CHANGE_OVERHEAD = 128;
 
+    private static final Comparator<Change> BY_KEY = Comparator.comparing(Change::key);
+
     /** The changes at one position. */
     private static final class Batch {
         private final List<Change> written = new ArrayList<>();
         private long bytes = CHANGE_OVERHEAD;
 
-        /** The last change of each key; null until it is needed. */
-        private NavigableMap<Bytes, Change> byKey;
+        /** Whether {@link #written} is in the order of the keys, and has only the last change of each. */
+        private boolean isSorted;
 
-        private Collection<Change> within(KeyRange range) {
-            if (byKey == null) {
-                byKey = new TreeMap<>();
-                written.forEach(change -> byKey.put(change.key(), change));
+        /** The changes of this key and of all later ones. */
+        private List<Change> from(Bytes key) {
+            if (!isSorted) {
+                Map<Bytes, Change> last = new TreeMap<>();
+                written.forEach(change -> last.put(change.key(), change));
+                written.clear();
+                written.addAll(last.values());
+                isSorted = true;
             }
-            NavigableMap<Bytes, Change> tail = byKey.tailMap(range.from(), true);
-            return range.to().map(to -> tail.headMap(to, false)).orElse(tail).values();
+            int found =
+                    Collections.binarySearch(written, new Change(SequenceNumber.ZERO, key, Optional.empty()), BY_KEY);
+            return written.subList(found >= 0 ? found : -found - 1, written.size());
+        }
+
+        /** The most keys that a binary search compares. */
+        private int searchSteps() {
+            return Integer.SIZE - Integer.numberOfLeadingZeros(written.size());
         }
     }
 
@@ -81,7 +95,7 @@ public final class ChangeHistory {
             batch.written.add(change);
             batch.bytes += weight(change);
         }
-        batch.byKey = null;
+        batch.isSorted = false;
         bytes += batch.bytes;
         while (bytes > MAX_BYTES) {
             Map.Entry<SequenceNumber, Batch> oldest = batches.pollFirstEntry();
@@ -112,8 +126,11 @@ public final class ChangeHistory {
         long room = MAX_ANSWER_BYTES;
         for (Batch batch : batches.subMap(after, false, executed, true).values()) {
             int whole = found.size();
-            steps++;
-            for (Change change : batch.within(range)) {
+            steps += batch.searchSteps();
+            for (Change change : batch.from(range.from())) {
+                if (!range.contains(change.key())) {
+                    break;
+                }
                 steps++;
                 room -= weight(change);
                 if (room < 0) {
@@ -126,7 +143,7 @@ public final class ChangeHistory {
         return new MapChanges(found, executed, false);
     }
 
-    /** How many batches and changes all watches so far have visited: a measure of their work. */
+    /** How many keys all watches so far have compared or taken: a measure of their work. */
     public long steps() {
         return steps;
     }

@@ -18,7 +18,7 @@ final class ChangeReader {
     /** What an answer costs beside its changes, in bytes. */
     static final int ANSWER_COST = 1 << 10;
 
-    /** What it costs to look at one batch or one change, in bytes. */
+    /** What it costs to look at one key, in bytes. */
     static final int STEP_COST = 16;
 
     private static final WatchReply.Refusal NO_MAP = WatchReply.Refusal.of(
