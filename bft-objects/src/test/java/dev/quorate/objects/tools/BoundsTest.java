@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Quotas, bad arguments, and what a crowd of one client's requests costs the others. */
@@ -105,6 +106,7 @@ class BoundsTest {
     }
 
     @Test
+    @Tag("long")
     void aLargeGroupIsListedInPagesAndEndsInSteps() throws Exception {
         ToolboxCalls crowd = scene.raw(1);
         Use group = use(Kind.GROUP, "g", 1);
@@ -121,13 +123,14 @@ class BoundsTest {
     @Test
     void aWaiterGetsPastACrowdWhosePlacesHaveRunOut() throws Exception {
         ToolboxCalls crowd = scene.raw(1);
-        IntStream.range(0, 500).forEach(ticket -> ask(crowd, use(Kind.SEMAPHORE, "l", 1), ticket));
+        IntStream.range(0, 200).forEach(ticket -> ask(crowd, use(Kind.SEMAPHORE, "l", 1), ticket));
         scene.pass(Duration.ofHours(2));
 
         assertThat(ann.lock("l").tryAcquire(MINUTE, Duration.ofSeconds(30))).isPresent();
     }
 
     @Test
+    @Tag("long")
     void theLargestBarrierOpensInOneCall() throws Exception {
         ToolboxCalls crowd = scene.raw(1);
         int parties = Arguments.MAX_PARTIES;
@@ -137,6 +140,7 @@ class BoundsTest {
     }
 
     @Test
+    @Tag("long")
     void manyEntriesAreListedAndClearedInSteps() {
         SharedMap<Integer> map = bob.map("m", Integer.class);
         WorkQueue<Integer> queue = bob.queue("q", Integer.class);

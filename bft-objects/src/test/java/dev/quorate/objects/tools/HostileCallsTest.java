@@ -113,7 +113,6 @@ class HostileCallsTest {
     @Test
     void replicasAgreeOnAnyCalls() {
         ObjectSimulation.of(Toolbox::service).requireHolds(2);
-        ObjectSimulation.of(Toolbox::service).protocol(Protocol.MINBFT).requireHolds(2);
     }
 
     @Test
@@ -121,6 +120,12 @@ class HostileCallsTest {
     void replicasAgreeOnCallsThatMeet() {
         ObjectSimulation.of(ToolboxCalls.class, HostileCallsTest::moved, HostileCallsTest::call)
                 .requireHolds(2);
+    }
+
+    @Test
+    @Tag("long")
+    void replicasAgreeInMinBft() {
+        ObjectSimulation.of(Toolbox::service).protocol(Protocol.MINBFT).requireHolds(4);
     }
 
     private static ObjectService moved() {

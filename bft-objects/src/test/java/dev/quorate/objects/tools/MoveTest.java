@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the earlier release has stored moves whole. Its calls are made here as they would be replayed. */
@@ -67,6 +68,7 @@ class MoveTest {
     }
 
     @Test
+    @Tag("long")
     void muchDataMovesInStepsThatAnyClientCanFinish() throws Exception {
         Scene scene = Scene.quick(ToolboxRules.forExistingCluster().quota(new Quota(1, 1000, 1)));
         Maps maps = ObjectClient.of(Maps.class, scene.client(1));

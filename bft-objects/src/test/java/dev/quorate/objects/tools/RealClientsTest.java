@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Threads that wait for each other through real replicas, in real time. */
+@Tag("long")
 class RealClientsTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final int CLIENTS = 20;
@@ -118,7 +119,6 @@ class RealClientsTest {
     }
 
     @Test
-    @Tag("long")
     void aLeaseOutlastsItsHolderByTheMarginOfItsCluster() throws Exception {
         try (TestCluster minBft = TestCluster.of(Toolbox::service)
                 .protocol(Protocol.MINBFT)
