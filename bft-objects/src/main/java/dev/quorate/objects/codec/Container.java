@@ -42,8 +42,25 @@ public interface Container<C, E> {
             // Views pass on the characteristics of what they show. Those of an EnumMap do not report theirs.
             Collection<?> keys = Trees.keys(container);
             boolean isOrdered = keys.spliterator().hasCharacteristics(Spliterator.ORDERED)
-                    || keys.getClass().getName().startsWith("java.util.EnumMap$");
+                    || keys.getClass().getName().startsWith("java.util.EnumMap$")
+                    || isValuesOfRange(keys);
             return isOrdered ? ARRIVAL : NONE;
+        }
+
+        /**
+         * A range of a {@code TreeMap} and a {@code Map.of} inherit the same view of their values, which reports no order. Only the
+         * range supports removal.
+         */
+        private static boolean isValuesOfRange(Collection<?> view) {
+            if (view.getClass().getEnclosingClass() != AbstractMap.class) {
+                return false;
+            }
+            try {
+                view.iterator().remove(); // Before the first element, so it removes nothing.
+                return false;
+            } catch (IllegalStateException | UnsupportedOperationException e) {
+                return e instanceof IllegalStateException;
+            }
         }
 
         /** The order that its class promises. */

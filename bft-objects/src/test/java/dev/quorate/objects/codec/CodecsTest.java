@@ -169,6 +169,7 @@ class CodecsTest {
         for (Collection<String> ordered : List.of(
                 tree.keySet(),
                 tree.values(),
+                tree.tailMap("a").values(), // Its class is that of pairs.values().
                 linked.keySet(),
                 linked.values(),
                 days.values(),
@@ -184,7 +185,6 @@ class CodecsTest {
                 Set.copyOf(pairs.keySet()),
                 new HashMap<>(pairs).values(),
                 new ConcurrentHashMap<>(pairs).keySet(),
-                tree.tailMap("a").values(), // Its class is that of pairs.values().
                 Collections.unmodifiableSet(new HashSet<>(pairs.keySet())),
                 Collections.unmodifiableMap(new HashMap<>(pairs)).values())) {
             assertThat(codec.decode(codec.encode(new Any(unordered))).elements())
