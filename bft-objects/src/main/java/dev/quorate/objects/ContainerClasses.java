@@ -1,5 +1,6 @@
 package dev.quorate.objects;
 
+import dev.quorate.objects.StateField.Filling;
 import dev.quorate.objects.codec.Container;
 import dev.quorate.objects.codec.Container.Order;
 import dev.quorate.objects.codec.UnfitException;
@@ -15,10 +16,14 @@ import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.DelayQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
 
 /** Judges the collection or map in a plain field by its class. */
@@ -46,6 +51,17 @@ final class ContainerClasses {
                 || Container.OfCollection.hasFixedSize(container);
     }
 
+    static Filling filling(Object container) {
+        if (isSimple(container)) {
+            return Filling.SIMPLE;
+        }
+        boolean compares = container instanceof PriorityQueue
+                || container instanceof PriorityBlockingQueue
+                || (container instanceof ConcurrentSkipListMap<?, ?> map && map.comparator() != null)
+                || (container instanceof ConcurrentSkipListSet<?> set && set.comparator() != null);
+        return compares ? Filling.COMPARING : Filling.OTHER;
+    }
+
     /** Whether it is one like {@code List.of()}, to which nothing can be added. */
     static boolean isUnmodifiable(Object container) {
         try {
@@ -68,11 +84,8 @@ final class ContainerClasses {
         }
     }
 
-    /**
-     * @param hasReads whether the object has {@link ReadOnly} methods
-     * @throws UnfitException if filling another one of its class with the same elements does not give one that behaves alike
-     */
-    static void requireRestorable(Object container, boolean hasReads) {
+    /** @throws UnfitException if filling another one of its class with the same elements does not give one that behaves alike */
+    static void requireRestorable(Object container) {
         Class<?> type = container.getClass();
         if (isUnmodifiable(container)) {
             throw new UnfitException("unmodifiable, so a restore cannot put its elements back, which can change: use an"
@@ -86,9 +99,6 @@ final class ContainerClasses {
         } else if (container instanceof DelayQueue) {
             throw new UnfitException(
                     "a DelayQueue, which reads the machine's clock: use a PriorityQueue and the time of Agreed");
-        } else if (hasReads && isAccessOrdered(container)) {
-            throw new UnfitException("a LinkedHashMap in access order, which a @ReadOnly method changes by a get: use"
-                    + " insertion order, and remove and put an entry to move it to the end");
         }
         for (; !isJdk(type); type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
@@ -109,22 +119,5 @@ final class ContainerClasses {
         boolean isConstant =
                 Modifier.isFinal(modifiers) && (field.getType().isPrimitive() || field.getType() == String.class);
         return !isConstant && !field.isSynthetic() && !Modifier.isStatic(modifiers) && !Modifier.isTransient(modifiers);
-    }
-
-    /** Only its behavior shows it. */
-    @SuppressWarnings({"unchecked", "ReturnValueIgnored"}) // The clone is discarded.
-    private static boolean isAccessOrdered(Object container) {
-        if (!(container instanceof LinkedHashMap<?, ?> map)) {
-            return false;
-        }
-        Map<Object, Object> probe = (Map<Object, Object>) map.clone();
-        try {
-            probe.clear();
-            probe.putAll(new TreeMap<>(Map.of("first", "", "second", "")));
-            probe.get("first");
-            return List.copyOf(probe.keySet()).equals(List.of("second", "first"));
-        } catch (ClassCastException e) {
-            return false; // A subclass has looked at the keys.
-        }
     }
 }

@@ -23,7 +23,7 @@ final class ContainerField implements StateField {
     private static final String UNSORTED = "its keys are no longer in order: remove a key before you change it or what"
             + " it is sorted by, and compare numbers with compare, not by subtracting";
     private static final String UNFILLABLE = "it would not take its own elements back in a restore: do not change an"
-            + " element or key in place, and let its comparator accept every element";
+            + " element or key in place, and let its comparator accept every element and read only plain fields";
 
     private final Field field;
     private final Codec<Object> codec;
@@ -76,8 +76,8 @@ final class ContainerField implements StateField {
     }
 
     @Override
-    public boolean isFilledLast(Object object) {
-        return !ContainerClasses.isSimple(of(object));
+    public Filling filling(Object object) {
+        return ContainerClasses.filling(of(object));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -24,6 +25,8 @@ final class HostedObject {
     private final StoredFields stored;
     private final Tables tables;
     private PlainState state;
+    /** Since the last ordered call. */
+    private boolean hasServedFastReads;
 
     /** @param objects makes a new one in its initial state */
     HostedObject(Class<?> type, Supplier<?> objects, Tables tables) {
@@ -35,7 +38,7 @@ final class HostedObject {
         signatures.forEach(signature -> Messages.requireStackTraces(signature.method()));
         Object other = create();
         Object object = create();
-        this.fields = new StateFields(object, other, signatures.stream().anyMatch(Signature::isReadOnly));
+        this.fields = new StateFields(object, other);
         this.stored = new StoredFields(name(), object.getClass(), tables);
         stored.bind(object);
         this.state = fields.initial(object);
@@ -79,22 +82,29 @@ final class HostedObject {
     /**
      * Executes a call, and returns the bytes of its result.
      *
+     * @param invocation {@linkplain #invoke invokes} it. Stored collections and agreed values work only meanwhile, because a restore
+     *     has neither
      * @param isOrdered whether all replicas execute it: not so for a fast read
      * @param checksReads whether to look if a {@link ReadOnly} method changes the state, which takes its time
      */
-    byte[] call(Call call, boolean isOrdered, boolean checksReads) throws Exception {
-        if (!call.signature().isReadOnly()) {
-            return change(call);
-        } else if (checksReads) {
-            return checkedRead(call);
+    byte[] call(Call call, Callable<byte[]> invocation, boolean isOrdered, boolean checksReads) throws Exception {
+        if (checksReads && call.signature().isReadOnly()) {
+            return checkedRead(call, invocation);
+        } else if (!isOrdered) {
+            hasServedFastReads = true;
+            return invocation.call();
         }
-        return isOrdered ? orderedRead(call) : invoke(call);
+        if (hasServedFastReads && !state.isUnchanged()) {
+            renew(); // A read has changed the fields in spite of its annotation, and perhaps at this replica only.
+        }
+        hasServedFastReads = false;
+        return ordered(call, invocation);
     }
 
-    private byte[] checkedRead(Call call) throws Exception {
+    private byte[] checkedRead(Call call, Callable<byte[]> invocation) throws Exception {
         SortedMap<String, Bytes> before = state.presentBytes();
         try {
-            return invoke(call);
+            return invocation.call();
         } finally {
             if (!state.isUnchanged()) {
                 RestoredTwin.firstDifference(before, state.presentBytes()).ifPresent(field -> {
@@ -105,29 +115,11 @@ final class HostedObject {
         }
     }
 
-    /** A change in spite of the annotation is the same at all replicas. It must reach their snapshots, or be undone. */
-    private byte[] orderedRead(Call call) throws Exception {
+    /** Keeps the rule of {@link PlainState}, also for a read. An exception also rolls back the map's transaction. */
+    private byte[] ordered(Call call, Callable<byte[]> invocation) throws Exception {
         byte[] reply;
         try {
-            reply = invoke(call);
-        } catch (Exception | Error e) {
-            if (!state.isUnchanged()) {
-                renew();
-            }
-            throw e;
-        }
-        if (!state.isUnchanged()) {
-            keep();
-        }
-        return reply;
-    }
-
-    /** Keeps the rule of {@link PlainState}. An exception also rolls back the map's transaction. */
-    private byte[] change(Call call) throws Exception {
-        byte[] reply;
-        try {
-            reply = invoke(call);
-            tables.flush();
+            reply = invocation.call();
         } catch (Exception | Error e) {
             if (call.signature().method().isAnnotationPresent(NotRolledBack.class)) {
                 keep();
@@ -177,7 +169,8 @@ final class HostedObject {
         return object;
     }
 
-    private byte[] invoke(Call call) throws Exception {
+    /** Calls the method, and returns the reply. */
+    byte[] invoke(Call call) throws Exception {
         try {
             return call.returned(result(call.signature().method().invoke(state.object(), call.arguments())));
         } catch (InvocationTargetException e) {

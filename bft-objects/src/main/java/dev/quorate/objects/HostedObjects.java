@@ -120,12 +120,22 @@ final class HostedObjects {
     }
 
     private byte[] run(Call call, Operation operation, StateMap state, boolean isOrdered) throws Exception {
+        HostedObject target = targets.get(call.signature());
+        try {
+            return target.call(call, () -> invoke(target, call, operation, state, isOrdered), isOrdered, isSimulated);
+        } catch (UnfitException e) {
+            throw new OperationRefusedException(e.getMessage());
+        }
+    }
+
+    private byte[] invoke(HostedObject target, Call call, Operation operation, StateMap state, boolean isOrdered)
+            throws Exception {
         current.begin(operation, isOrdered);
         tables.begin(state, !call.signature().isReadOnly());
         try {
-            return targets.get(call.signature()).call(call, isOrdered, isSimulated);
-        } catch (UnfitException e) {
-            throw new OperationRefusedException(e.getMessage());
+            byte[] reply = target.invoke(call);
+            tables.flush();
+            return reply;
         } finally {
             tables.end();
             current.end();

@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateView;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.StateField.Filling;
 import dev.quorate.objects.StateField.Saved;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.ByteArrayOutputStream;
@@ -77,11 +78,11 @@ final class PlainState {
 
     /** @param elements by the index of a field; null for one that stays as it is */
     private void fill(IntFunction<List<Object>> elements) {
-        for (boolean isLast : new boolean[] {false, true}) {
+        for (Filling filling : Filling.values()) {
             for (int i = 0; i < fields.size(); i++) {
                 StateField field = fields.get(i);
                 try {
-                    if (field.isFilledLast(object) == isLast && elements.apply(i) != null) {
+                    if (field.filling(object) == filling && elements.apply(i) != null) {
                         field.fill(object, elements.apply(i));
                     }
                 } catch (UnfitException e) {

@@ -18,7 +18,8 @@ import java.util.concurrent.Callable;
  */
 final class RoundTrip {
     static final String INCOMPARABLE =
-            "a key cannot be compared: let its record refuse null components, or compare them with nullsFirst";
+            "a key cannot be compared: let its record refuse null components, or compare them with nullsFirst,"
+                    + " and let a comparator read only plain fields";
 
     private static final String COMPARATOR = "a set or map inside a value is sorted by a comparator, which cannot be"
             + " written: let its keys implement Comparable instead";

@@ -25,6 +25,16 @@ sealed interface StateField permits ValueField, ContainerField {
         }
     }
 
+    /** What {@link #fill} may run. Fields are filled in this order, because such code may read other fields. */
+    enum Filling {
+        /** No code of the user. */
+        SIMPLE,
+        /** A subclass of a collection. */
+        OTHER,
+        /** A comparator. */
+        COMPARING
+    }
+
     /** Reads the elements that were written. */
     interface Reader {
         List<Object> read(SnapshotReader in) throws IOException;
@@ -57,9 +67,8 @@ sealed interface StateField permits ValueField, ContainerField {
     /** Makes it hold these elements. */
     void fill(Object object, List<Object> elements);
 
-    /** Whether {@link #fill} may run a comparator or a subclass, which may read the other fields. */
-    default boolean isFilledLast(Object object) {
-        return false;
+    default Filling filling(Object object) {
+        return Filling.SIMPLE;
     }
 
     /** Begins to track a field that was just filled with these contents. */

@@ -37,10 +37,9 @@ final class StateFields {
      *
      * @param example an object in its initial state
      * @param other another one from the same supplier
-     * @param hasReads whether the object has {@link ReadOnly} methods
      * @throws UnfitException if there is one that cannot be part of a replicated state; names all of them
      */
-    StateFields(Object example, Object other, boolean hasReads) {
+    StateFields(Object example, Object other) {
         this.owner = example.getClass();
         List<String> mistakes = new ArrayList<>();
         for (Class<?> type = example.getClass(); type != Object.class; type = type.getSuperclass()) {
@@ -49,7 +48,7 @@ final class StateFields {
                     if (StoredFields.isStored(field)) {
                         requireNew(example, other);
                     }
-                    stateField(field, example, hasReads).ifPresent(each -> add(each, example, other));
+                    stateField(field, example).ifPresent(each -> add(each, example, other));
                 } catch (UnfitException e) {
                     mistakes.add(type.getSimpleName() + "." + field.getName() + ": " + e.getMessage());
                 }
@@ -100,7 +99,7 @@ final class StateFields {
         }
     }
 
-    private Optional<StateField> stateField(Field field, Object example, boolean hasReads) {
+    private Optional<StateField> stateField(Field field, Object example) {
         int modifiers = field.getModifiers();
         if (Modifier.isStatic(modifiers)) {
             if (Modifier.isFinal(modifiers) || field.isSynthetic()) {
@@ -123,7 +122,7 @@ final class StateFields {
             if (!isFinal) {
                 throw new UnfitException("make it final: a restored object fills the existing collection");
             }
-            return container(field, StateField.get(field, example), hasReads);
+            return container(field, StateField.get(field, example));
         }
         Codec<Object> codec = codec(field);
         if (!isFinal) {
@@ -154,7 +153,7 @@ final class StateFields {
         }
     }
 
-    private static Optional<StateField> container(Field field, Object value, boolean hasReads) {
+    private static Optional<StateField> container(Field field, Object value) {
         if (value == null) {
             throw new UnfitException("null: create the collection where the field is declared");
         }
@@ -163,7 +162,7 @@ final class StateFields {
         if (ContainerClasses.isUnmodifiable(value) && elements.isConstant()) {
             return Optional.empty();
         }
-        ContainerClasses.requireRestorable(value, hasReads);
+        ContainerClasses.requireRestorable(value);
         return Optional.of(new ContainerField(field, elements, value instanceof Map));
     }
 

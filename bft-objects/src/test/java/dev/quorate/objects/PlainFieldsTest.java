@@ -36,11 +36,6 @@ class PlainFieldsTest {
         String run(String text);
     }
 
-    interface TaskWithRead extends Task {
-        @ReadOnly
-        default void look() {}
-    }
-
     private static Task replicated(Supplier<? extends Task> object) {
         return new TwoReplicas(() -> ObjectService.of(Task.class, object)).proxy(Task.class);
     }
@@ -53,14 +48,13 @@ class PlainFieldsTest {
     }
 
     @SuppressWarnings("UnusedVariable")
-    private static final class Unfit implements TaskWithRead {
+    private static final class Unfit implements Task {
         private static final List<String> EVERYBODYS = new ArrayList<>();
 
         final NavigableMap<String, Long> all = new TreeMap<>();
         final Map<String, Long> again = all;
         final Map<String, Long> head = all.headMap("m");
         final Set<String> keys = all.keySet();
-        final Map<String, Long> recent = new LinkedHashMap<>(16, 0.75f, true);
         final List<String> counting = new Counting();
         final List<String> shared = EVERYBODYS;
         final List<List<String>> rows = List.of(new ArrayList<>());
@@ -73,12 +67,11 @@ class PlainFieldsTest {
 
     @Test
     void whatCanNeverBeRestoredIsRefusedAtTheStart() {
-        assertThatThrownBy(() -> ObjectService.of(TaskWithRead.class, Unfit::new))
+        assertThatThrownBy(() -> ObjectService.of(Task.class, Unfit::new))
                 .isInstanceOf(UnfitException.class)
                 .hasMessageContaining("Unfit.again: it holds the same collection as Unfit.all")
                 .hasMessageContaining("Unfit.head: a view")
                 .hasMessageContaining("Unfit.keys: a view")
-                .hasMessageContaining("Unfit.recent: a LinkedHashMap in access order")
                 .hasMessageContaining("Unfit.counting: its class has the field added")
                 .hasMessageContaining("Unfit.shared: all objects share its collection")
                 .hasMessageContaining("Unfit.rows: unmodifiable");
