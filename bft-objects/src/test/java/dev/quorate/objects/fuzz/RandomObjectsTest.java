@@ -126,7 +126,7 @@ class RandomObjectsTest {
             this.object = ObjectClient.of(Scribbling.class, LocalClient.of(service));
         }
 
-        private StateView freeze() {
+        private StateView freeze() throws IOException {
             return service.freeze().orElseThrow();
         }
 
