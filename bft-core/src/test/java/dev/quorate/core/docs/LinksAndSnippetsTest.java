@@ -71,8 +71,12 @@ class LinksAndSnippetsTest {
         for (Path page : pages()) {
             for (MatchResult dependency :
                     DEPENDENCY.matcher(Pages.read(page)).results().toList()) {
-                assertThat(Pages.ROOT.resolve(dependency.group(1))).isDirectory();
-                assertThat(pom).contains("<version>" + dependency.group(2) + "</version>");
+                if (dependency.group(1).equals("junit-jupiter")) {
+                    assertThat(pom).contains("<junit.version>" + dependency.group(2) + "</junit.version>");
+                } else {
+                    assertThat(Pages.ROOT.resolve(dependency.group(1))).isDirectory();
+                    assertThat(pom).contains("<version>" + dependency.group(2) + "</version>");
+                }
                 found++;
             }
         }
