@@ -29,12 +29,17 @@ final class Messages {
         Throwable each = exception;
         for (int i = 0; i < MAX_CAUSES && !isFromJdk(each); i++) {
             Throwable cause = each.getCause();
-            if (cause == null || !cause.toString().equals(each.getMessage())) {
+            if (cause == null || !isCopied(each.getMessage(), cause)) {
                 return exception.getMessage();
             }
-            each = cause; // A constructor that takes only a cause copies its text.
+            each = cause;
         }
         return null;
+    }
+
+    /** As in {@code new X(cause)} and {@code new X(cause.getMessage(), cause)}. */
+    private static boolean isCopied(String message, Throwable cause) {
+        return message != null && (message.equals(cause.toString()) || message.equals(cause.getMessage()));
     }
 
     private static boolean isFromJdk(Throwable exception) {
