@@ -36,6 +36,10 @@ final class Call {
         return arguments;
     }
 
+    boolean hasFirstFormat() {
+        return resultShape.isEmpty();
+    }
+
     /** The reply if the method has returned. */
     byte[] returned(Object value) {
         return Signature.write(out -> {

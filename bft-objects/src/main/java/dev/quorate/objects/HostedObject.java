@@ -18,6 +18,8 @@ import java.util.function.Supplier;
 
 /** One object of an {@link ObjectService}: calls its methods, and writes and restores its state. */
 final class HostedObject {
+    private static final System.Logger LOG = System.getLogger(ObjectService.class.getName());
+
     private final Class<?> type;
     private final Supplier<?> objects;
     private final List<Signature> signatures;
@@ -27,6 +29,8 @@ final class HostedObject {
     private PlainState state;
     /** Since the last ordered call. */
     private boolean hasServedFastReads;
+
+    private boolean hasWarned;
 
     /** @param objects makes a new one in its initial state */
     HostedObject(Class<?> type, Supplier<?> objects, Tables tables) {
@@ -122,23 +126,23 @@ final class HostedObject {
             reply = invocation.call();
         } catch (Exception | Error e) {
             if (call.signature().method().isAnnotationPresent(NotRolledBack.class)) {
-                keep();
+                keep(call);
             } else {
-                rollBack();
+                rollBack(call);
             }
             throw e;
         }
-        keep();
+        keep(call);
         return reply;
     }
 
     /** Takes the plain fields as the last good state, or rolls back and throws if they could not be restored. */
-    private void keep() {
+    private void keep(Call call) {
         boolean isReplaced;
         try {
             isReplaced = state.settle();
         } catch (RuntimeException | Error e) {
-            renew();
+            undo(call);
             throw e;
         }
         if (isReplaced && fields.mayCacheElements()) {
@@ -146,11 +150,29 @@ final class HostedObject {
         }
     }
 
-    private void rollBack() {
-        // A cache may hold what the call wrote to a stored collection, even if no plain field has changed.
-        if (fields.hasCaches() || !state.isUnchanged()) {
-            renew();
+    private void rollBack(Call call) {
+        if (!state.isUnchanged()) {
+            undo(call);
+        } else if (fields.hasCaches()) {
+            renew(); // A cache may hold what the call wrote to a stored collection.
         }
+    }
+
+    /**
+     * Undoes changes that commit 58424897 would have kept. A service cannot tell its logged calls from new ones, and keeping the
+     * changes of both would let any client bypass the rollback. So this only warns.
+     */
+    private void undo(Call call) {
+        if (call.hasFirstFormat() && !hasWarned) {
+            hasWarned = true;
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "A failed call of " + call.signature() + " from an earlier client changed fields, and was undone."
+                            + " If it is from the log of commit 58424897, which kept such changes, the state now differs"
+                            + " from the acknowledged one: see 'Upgrading from commit 58424897' in"
+                            + " docs/guides/objects.md");
+        }
+        renew();
     }
 
     /** Goes on with a new object in the last good state. */
