@@ -25,7 +25,6 @@ final class HostedObject {
     private final List<Signature> signatures;
     private final StateFields fields;
     private final StoredFields stored;
-    private final Tables tables;
     private PlainState state;
     /** Since the last ordered call. */
     private boolean hasServedFastReads;
@@ -34,7 +33,6 @@ final class HostedObject {
 
     /** @param objects makes a new one in its initial state */
     HostedObject(Class<?> type, Supplier<?> objects, Tables tables) {
-        this.tables = tables;
         this.type = type;
         this.objects = objects;
         this.signatures = Signature.of(type);
