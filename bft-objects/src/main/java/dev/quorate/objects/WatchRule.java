@@ -8,7 +8,11 @@ import dev.quorate.core.ClientId;
  */
 @FunctionalInterface
 public interface WatchRule<K> {
-    /** @param span chosen by the client, which may be hostile. If this method throws, the watch is refused */
+    /**
+     * Whether a client may watch these keys. If this method throws, the watch is refused.
+     *
+     * @param span chosen by the client, which may be hostile
+     */
     boolean allows(ClientId client, Span<K> span);
 
     /** Every client may watch every key. */
