@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>bft-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>bft-usig-isolated</artifactId>
     </dependency>
     <dependency>
