@@ -149,7 +149,7 @@ public final class LocalClient implements BftClient {
             } else if (changes.hasGap() || !changes.changes().isEmpty()) {
                 told.complete(changes);
             } else if (!told.isDone()) {
-                var later = nextCall.thenRun(() -> tell(told, range, changes.position()));
+                var unusedToo = nextCall.thenRun(() -> tell(told, range, changes.position()));
             }
         });
     }

@@ -17,7 +17,11 @@ import java.util.concurrent.ExecutionException;
  * nothing at the replicas between calls of {@link #next}, so it need not be closed. For one thread at a time.
  */
 public final class Watch<K, V> {
-    /** @param value empty if the key was removed */
+    /**
+     * A key was set or removed.
+     *
+     * @param value empty if the key was removed
+     */
     public record Change<K, V>(K key, Optional<V> value) {}
 
     /**

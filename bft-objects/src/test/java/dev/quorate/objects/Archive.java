@@ -29,7 +29,7 @@ interface Archive {
             LocalDateTime both = LocalDateTime.of(1960 + 10 * n, 2, 3, 4, 5, 6, 7);
             return new Key(
                     "a\u00e4\uffff" + n,
-                    Shelf.values()[n % 2],
+                    List.of(Shelf.values()).get(n % 2),
                     new UUID(-n, n),
                     new Numbers(n % 2 == 0, 'x', (byte) -n, (short) n, -n, Long.MAX_VALUE - n),
                     new Times(

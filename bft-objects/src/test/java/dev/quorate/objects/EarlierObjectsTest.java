@@ -7,7 +7,6 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.Archive.Item;
-import dev.quorate.objects.Archive.Key;
 import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.SharedMap;
 import dev.quorate.objects.tools.SharedMap.Versioned;
@@ -95,11 +94,11 @@ class EarlierObjectsTest {
         unpack("66cf7964-collections");
         List<Item> items = IntStream.rangeClosed(1, 5).mapToObj(Item::of).toList();
         EntryProof proof = EntryProof.decode(Files.readAllBytes(directory.resolve("items.proof")));
-        ProvenValues<Key, Item> proven = Archive.ITEMS.check(proof, new ClusterFolder(directory).config());
+        ProvenValues<Archive.Key, Item> proven = Archive.ITEMS.check(proof, new ClusterFolder(directory).config());
         assertThat(proven.covers(Span.all())).isTrue();
         assertThat(proven.entries())
                 .isEqualTo(IntStream.rangeClosed(1, 3)
-                        .mapToObj(n -> Map.entry(Key.of(n), Item.of(n)))
+                        .mapToObj(n -> Map.entry(Archive.Key.of(n), Item.of(n)))
                         .toList());
 
         try (TestCluster cluster = TestCluster.of(() -> ObjectService.of(Archive.class, Archive.Stored::new))
@@ -113,8 +112,8 @@ class EarlierObjectsTest {
             assertThat(contents.log()).containsExactly("filed 3", "filed 4", "filed 5");
             assertThat(contents.last()).contains(5);
             assertThat(contents.calls()).isEqualTo(5);
-            assertThat(archive.item(Key.of(2))).contains(Item.of(2));
-            assertThat(archive.file(Key.of(6), Item.of(6), 6)).isEqualTo(5);
+            assertThat(archive.item(Archive.Key.of(2))).contains(Item.of(2));
+            assertThat(archive.file(Archive.Key.of(6), Item.of(6), 6)).isEqualTo(5);
             requireNoneRejoins(cluster);
         }
     }

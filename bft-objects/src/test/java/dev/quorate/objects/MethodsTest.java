@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.tools.Toolbox;
 import java.util.Arrays;
 import java.util.Collections;
@@ -125,12 +126,13 @@ class MethodsTest {
     }
 
     static final class Later {
-        enum Level {
+        @KnownAs("Level")
+        enum Fewer {
             LOW
         }
 
         interface Pump {
-            void set(Level level);
+            void set(Fewer level);
         }
     }
 

@@ -176,27 +176,30 @@ class NewVersionsTest {
                 .containsExactly(0, 0);
     }
 
-    /** Has changed much, and declared nothing. */
+    /** Has changed much, and declared only the names of its types. */
     static final class Careless {
-        enum Kind {
+        @KnownAs("Kind")
+        enum Cash {
             CASH
         }
 
-        record Order(String to, int cents, Kind kind) {}
+        @KnownAs("Order")
+        record Slip(String to, int cents, Cash kind) {}
 
-        interface Orders {
-            long submit(Order order);
+        @KnownAs("Orders")
+        interface Desk {
+            long submit(Slip order);
 
             @ReadOnly
             String get(long id);
         }
 
-        static final class Book implements Orders {
-            private final StoredQueue<Order> orders = new StoredQueue<>();
+        static final class Book implements Desk {
+            private final StoredQueue<Slip> orders = new StoredQueue<>();
             private String placed = "";
 
             @Override
-            public long submit(Order order) {
+            public long submit(Slip order) {
                 placed += "+";
                 return orders.add(order);
             }
@@ -210,7 +213,7 @@ class NewVersionsTest {
 
     @Test
     void aTestNamesEverythingThatIsIncompatible() {
-        ObjectService careless = ObjectService.of(Careless.Orders.class, Careless.Book::new);
+        ObjectService careless = ObjectService.of(Careless.Desk.class, Careless.Book::new);
 
         assertThatThrownBy(() -> careless.requireCompatibleWith(first.description()))
                 .isInstanceOf(UnfitException.class)
@@ -218,7 +221,7 @@ class NewVersionsTest {
                 .hasMessageContaining("Orders.get: the result was Optional<Order(")
                 .hasMessageContaining("Orders.placed: it was int, and is String now")
                 .hasMessageContaining("Orders.recent: this version has no such plain field")
-                .hasMessageContaining("Orders.orders: Order.kind: Kind no longer has the constant CARD");
+                .hasMessageContaining("Orders.orders: Slip.kind: Kind no longer has the constant CARD");
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.quorate.objects.codec;
 
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 /** An enum: the name of the constant, so that later versions may add constants anywhere. */
 final class EnumCodec implements Codec<Enum<?>> {
     private final String shape;
-    /** By ordinal. */
-    private final List<String> names = new ArrayList<>();
+    /** In the order of their declaration. */
+    private final Map<Enum<?>, String> names = new LinkedHashMap<>();
 
     private final Map<String, Enum<?>> constants = new TreeMap<>();
 
@@ -21,7 +21,7 @@ final class EnumCodec implements Codec<Enum<?>> {
         for (Object each : type.getEnumConstants()) {
             Enum<?> constant = (Enum<?>) each;
             String name = storedName(type, constant);
-            names.add(name);
+            names.put(constant, name);
             if (constants.put(name, constant) != null) {
                 throw new UnfitException("two constants of " + shape + " are known as " + name + ": rename one");
             }
@@ -42,7 +42,7 @@ final class EnumCodec implements Codec<Enum<?>> {
     }
 
     String nameOf(Enum<?> constant) {
-        return names.get(constant.ordinal());
+        return names.get(constant);
     }
 
     Enum<?> named(String name) {
@@ -75,6 +75,6 @@ final class EnumCodec implements Codec<Enum<?>> {
 
     @Override
     public Enum<?> sample(RandomGenerator random) {
-        return named(names.get(random.nextInt(names.size())));
+        return List.copyOf(names.keySet()).get(random.nextInt(names.size()));
     }
 }
