@@ -66,7 +66,7 @@ final class StateFields {
     private void add(StateField field, Object example, Object other) {
         requireNew(example, other);
         if (field instanceof ContainerField) {
-            requireOwn(field.field(), example, other);
+            requireOwn(field.field(), example);
         }
         Names.requireNotDropped(owner, field.name());
         if (fields.putIfAbsent(field.name(), field) != null) {
@@ -83,13 +83,10 @@ final class StateFields {
         }
     }
 
-    private void requireOwn(Field field, Object example, Object other) {
+    private void requireOwn(Field field, Object example) {
         Object container = StateField.get(field, example);
         if (container == Collections.emptyList()) {
             return; // It is shared, but never changes.
-        } else if (owner.isInstance(other) && container == StateField.get(field, other)) {
-            throw new UnfitException(
-                    "all objects share its collection: create the collection where the field is declared");
         }
         for (StateField each : fields.values()) {
             if (container == StateField.get(each.field(), example)) {

@@ -49,14 +49,11 @@ class PlainFieldsTest {
 
     @SuppressWarnings("UnusedVariable")
     private static final class Unfit implements Task {
-        private static final List<String> EVERYBODYS = new ArrayList<>();
-
         final NavigableMap<String, Long> all = new TreeMap<>();
         final Map<String, Long> again = all;
         final Map<String, Long> head = all.headMap("m");
         final Set<String> keys = all.keySet();
         final List<String> counting = new Counting();
-        final List<String> shared = EVERYBODYS;
         final List<List<String>> rows = List.of(new ArrayList<>());
 
         @Override
@@ -73,7 +70,6 @@ class PlainFieldsTest {
                 .hasMessageContaining("Unfit.head: a view")
                 .hasMessageContaining("Unfit.keys: a view")
                 .hasMessageContaining("Unfit.counting: its class has the field added")
-                .hasMessageContaining("Unfit.shared: all objects share its collection")
                 .hasMessageContaining("Unfit.rows: unmodifiable");
     }
 
@@ -105,6 +101,33 @@ class PlainFieldsTest {
         Task task = replicated(Unusual::new);
         List.of("a", "b", "a").forEach(task::run);
         assertThat(task.run("c")).isEqualTo("{a=2, c=1} [a, b] [a, b, a, c] [[null]]");
+    }
+
+    private static final class Members implements Task {
+        private final List<String> names;
+
+        Members(List<String> founders) {
+            this.names = founders;
+        }
+
+        @Override
+        public String run(String text) {
+            names.add(text);
+            return names + " " + text.length();
+        }
+    }
+
+    @Test
+    void aCollectionThatTheConstructorIsGivenIsStateLikeAnyOther() {
+        TwoReplicas cluster = new TwoReplicas(() -> {
+            List<String> founders = new ArrayList<>(List.of("ann"));
+            return ObjectService.of(Task.class, () -> new Members(founders));
+        });
+        Task task = cluster.proxy(Task.class);
+
+        assertThatThrownBy(() -> task.run(null)).isInstanceOf(InvocationException.class);
+        assertThat(task.run("bob")).isEqualTo("[ann, bob] 3");
+        assertThat(task.run("cy")).isEqualTo("[ann, bob, cy] 2");
     }
 
     @Test
