@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ObjectSimulationTest {
     @Test
+    @Tag("long")
     void anObjectSurvivesFaults() {
         ObjectSimulation.of(Accounts.class, Ledger::new).requireHolds(4);
         ObjectSimulation.of(Accounts.class, Ledger::new)
@@ -170,11 +172,16 @@ class ObjectSimulationTest {
     }
 
     @Test
-    void dependenceOnTheOrderOfAnImmutableSetOrMapIsFound() {
+    void dependenceOnTheOrderOfAnImmutableSetIsFound() {
         assertThatThrownBy(
                         () -> ObjectSimulation.of(Duty.class, FirstMember::new).requireHolds(3))
                 .hasMessageContaining("After assign(Team[")
                 .hasMessageContaining("FirstMember.onDuty of Duty differs");
+    }
+
+    @Test
+    @Tag("long")
+    void soIsThatOfAMapButNotAChoiceThatIgnoresTheOrder() {
         assertThatThrownBy(
                         () -> ObjectSimulation.of(Duty.class, FirstShift::new).requireHolds(20))
                 .hasMessageContaining("Duty.onDuty differs");
