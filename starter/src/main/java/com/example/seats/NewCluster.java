@@ -15,7 +15,8 @@ public final class NewCluster {
     public static void main(String... args) throws IOException {
         Protocol protocol = Protocol.valueOf(args[1].toUpperCase(Locale.ROOT));
         List<String> addresses = List.of(args).subList(2, args.length);
-        ClusterFolder folder = ClusterFolder.create(Path.of(args[0]), Choices.of(protocol), addresses, 1);
+        int clients = 1; // Each gets a key: client-0.key, and so on.
+        ClusterFolder folder = ClusterFolder.create(Path.of(args[0]), Choices.of(protocol), addresses, clients);
         folder.addAdministrators(1, 1); // admin-0.key signs changes of the running cluster.
     }
 }

@@ -17,12 +17,16 @@ public final class Server {
         return ObjectService.of(Seats.class, SeatPlan::new);
     }
 
-    public static void main(String... args) throws IOException {
+    public static void main(String... args) throws IOException, InterruptedException {
         ReplicaEndpoint endpoint = ReplicaEndpoint.start(new InetSocketAddress(args[2], Integer.parseInt(args[3])));
         Replica replica = new ClusterFolder(Path.of(args[0]))
                 .start(Integer.parseInt(args[1]), service(), builder -> builder.listener(endpoint.listener()));
         endpoint.watch(replica);
         // Stops at a checkpoint, so that another version of the service can start on this store.
         Runtime.getRuntime().addShutdownHook(new Thread(replica::close));
+        while (replica.isRunning()) {
+            Thread.sleep(200);
+        }
+        System.exit(replica.isRemoved() ? 0 : 1); // The log says why it has stopped.
     }
 }
