@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.Warmup;
 /** A call that changes one entry of an object's map, with no cluster and no disk. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 3, time = 1)
+@Warmup(iterations = 10, time = 1)
+@Measurement(iterations = 5, time = 1)
 @Fork(1)
 @State(Scope.Thread)
 public class ObjectsBenchmark {

@@ -125,7 +125,7 @@ final class Methods {
 
     private Match match(MethodShape earlier) {
         List<Match> matches = new ArrayList<>();
-        String reason = "their version has no such method. Rename a method with @KnownAs, and upgrade replicas before"
+        String reason = "the service has no such method. Rename a method with @KnownAs, and upgrade replicas before"
                 + " clients";
         for (Signature signature : byDescription.values()) {
             if (signature.name().equals(earlier.name())

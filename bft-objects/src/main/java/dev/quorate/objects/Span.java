@@ -1,5 +1,6 @@
 package dev.quorate.objects;
 
+import dev.quorate.objects.codec.UnfitException;
 import java.util.Optional;
 
 /**
@@ -21,17 +22,17 @@ public record Span<K>(Optional<K> from, boolean includesFrom, Optional<K> to, bo
 
     /** One key. */
     public static <K> Span<K> key(K key) {
-        return new Span<>(Optional.of(key), true, Optional.of(key), true);
+        return new Span<>(bound(key), true, bound(key), true);
     }
 
     /** This key and all later ones. */
     public static <K> Span<K> from(K first) {
-        return new Span<>(Optional.of(first), true, Optional.empty(), false);
+        return new Span<>(bound(first), true, Optional.empty(), false);
     }
 
     /** All later keys: the next page of a list. */
     public static <K> Span<K> after(K last) {
-        return new Span<>(Optional.of(last), false, Optional.empty(), false);
+        return new Span<>(bound(last), false, Optional.empty(), false);
     }
 
     /** The keys from {@code first} up to {@code end}, without {@code end}. */
@@ -41,7 +42,7 @@ public record Span<K>(Optional<K> from, boolean includesFrom, Optional<K> to, bo
 
     /** The texts that begin with {@code prefix}. */
     public static Span<String> startingWith(String prefix) {
-        int length = prefix.length();
+        int length = bound(prefix).orElseThrow().length();
         while (length > 0 && prefix.charAt(length - 1) == Character.MAX_VALUE) {
             length--;
         }
@@ -52,11 +53,18 @@ public record Span<K>(Optional<K> from, boolean includesFrom, Optional<K> to, bo
 
     /** The same lower bound, up to {@code end} and without it. */
     public Span<K> before(K end) {
-        return new Span<>(from, includesFrom, Optional.of(end), false);
+        return new Span<>(from, includesFrom, bound(end), false);
     }
 
     /** The same lower bound, up to {@code last} and with it. */
     public Span<K> through(K last) {
-        return new Span<>(from, includesFrom, Optional.of(last), true);
+        return new Span<>(from, includesFrom, bound(last), true);
+    }
+
+    private static <K> Optional<K> bound(K key) {
+        if (key == null) {
+            throw new UnfitException("a bound of a Span is null: use Span.all() to begin at the first key");
+        }
+        return Optional.of(key);
     }
 }

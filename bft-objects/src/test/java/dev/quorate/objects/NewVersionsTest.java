@@ -217,7 +217,7 @@ class NewVersionsTest {
 
         assertThatThrownBy(() -> careless.requireCompatibleWith(first.description()))
                 .isInstanceOf(UnfitException.class)
-                .hasMessageContaining("Orders.place: their version has no such method")
+                .hasMessageContaining("Orders.place: the service has no such method")
                 .hasMessageContaining("Orders.get: the result was Optional<Order(")
                 .hasMessageContaining("Orders.placed: it was int, and is String now")
                 .hasMessageContaining("Orders.recent: this version has no such plain field")

@@ -42,6 +42,9 @@ class StoredCollectionsTest {
         List<String> list(Span<String> span);
 
         @ReadOnly
+        List<String> page(String after);
+
+        @ReadOnly
         long size();
 
         void fill(int from, int count);
@@ -92,6 +95,11 @@ class StoredCollectionsTest {
         @Override
         public List<String> list(Span<String> span) {
             return stock.keys(span).toList();
+        }
+
+        @Override
+        public List<String> page(String after) {
+            return list(Span.after(after));
         }
 
         @Override
@@ -197,6 +205,7 @@ class StoredCollectionsTest {
         isRefused(() -> shop.tag("tea", null), "Shop.tags: a value is null");
         isRefused(() -> shop.spoil("tea"), "Shop.tags: an entry would not be read back");
         isRefused(() -> shop.add("x".repeat(2_100), 1), "Shop.stock: a key has 2101 bytes");
+        isRefused(() -> shop.page(null), "a bound of a Span is null");
         isRefused(shop::sneak, "Shop.stock: a @ReadOnly method must not change it");
         assertThat(shop.add("x".repeat(2_000), 1)).isEqualTo(1);
     }

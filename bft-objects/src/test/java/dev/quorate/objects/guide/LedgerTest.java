@@ -37,6 +37,18 @@ class LedgerTest {
     }
 
     @Test
+    void survivesCallsOfOnesOwn() {
+        ObjectSimulation.of(Accounts.class, () -> ObjectService.of(Accounts.class, Ledger::new), (accounts, random) -> {
+                    try {
+                        accounts.transfer(new Transfer("bank", "ann", 1 + random.nextInt(9)));
+                    } catch (DeniedException e) {
+                        throw new AssertionError("the call is only recorded here", e);
+                    }
+                })
+                .requireHolds(1);
+    }
+
+    @Test
     void followsTheDeployedVersion() throws Exception {
         String deployed = Files.readString(Path.of("src/test/resources/ledger-1.txt"));
         ObjectService.of(Accounts.class, Ledger::new).requireCompatibleWith(deployed);

@@ -156,8 +156,9 @@ public final class ClientRuntime implements BftClient {
     private CompletableFuture<byte[]> start(byte[] operation, BiConsumer<Bytes, CompletableFuture<byte[]>> invocation) {
         int maxOperationBytes = driver.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
         if (operation.length > maxOperationBytes) {
-            throw new IllegalArgumentException("an operation of " + operation.length
-                    + " bytes exceeds the limit maxOperationBytes, " + maxOperationBytes);
+            throw new IllegalArgumentException(
+                    "an operation of " + operation.length + " bytes exceeds the limit maxOperationBytes, "
+                            + maxOperationBytes + ": split it, or raise the limit");
         }
         Bytes copy = Bytes.copyOf(operation);
         CompletableFuture<byte[]> result = new CompletableFuture<>();
