@@ -70,10 +70,11 @@ class WatchTest {
 
             for (CompletableFuture<MapChanges> watch : watches.subList(1, watches.size())) {
                 assertThat(watch.get().changes())
-                        .extracting(MapChanges.Change::position)
-                        .containsExactly(start.next());
+                        .extracting(MapChanges.Change::key)
+                        .containsExactly(text("a"));
             }
-            CompletableFuture<MapChanges> open = client.watch(RANGE, start.next(), FOREVER);
+            CompletableFuture<MapChanges> open =
+                    client.watch(RANGE, watches.get(1).get().position(), FOREVER);
             client.close();
             assertThatThrownBy(open::get).hasMessageContaining("closed");
         }

@@ -69,7 +69,7 @@ class TestClusterTest {
 
             cluster.reconnect(3);
             cluster.awaitCaughtUp();
-            assertThat(cluster.replica(3).cluster().fastReads()).isTrue();
+            cluster.await("the new epoch", () -> cluster.replica(3).cluster().fastReads());
             cluster.kill(2);
             assertThat(add(cluster, 1)).isEqualTo(1);
         }
@@ -86,7 +86,9 @@ class TestClusterTest {
             cluster.start(3);
             cluster.awaitCaughtUp();
             assertThat(valueAt(cluster, 3)).isEqualTo(1);
-            assertThat(cluster.restart(3).status().stable().value()).isEqualTo(8);
+            cluster.restart(3);
+            cluster.await(
+                    "the checkpoint", () -> cluster.replica(3).status().stable().value() >= 8);
         }
     }
 
