@@ -1,5 +1,6 @@
 package dev.quorate.objects;
 
+import dev.quorate.objects.codec.Codec;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -42,7 +43,7 @@ final class Call {
 
     /** The reply if the method has returned. */
     byte[] returned(Object value) {
-        return Signature.write(out -> {
+        return Codec.bytesOf(out -> {
             out.writeUInt32NoTag(0);
             if (resultShape.isPresent()) {
                 out.writeStringNoTag(resultShape.get());
@@ -59,7 +60,7 @@ final class Call {
         return declared.stream()
                 .filter(each -> each.is(exception))
                 .findFirst()
-                .map(thrown -> Signature.write(out -> {
+                .map(thrown -> Codec.bytesOf(out -> {
                     out.writeUInt32NoTag(resultShape.isPresent() ? 1 : declared.indexOf(thrown) + 1);
                     if (resultShape.isPresent()) {
                         out.writeStringNoTag(thrown.shape());

@@ -8,6 +8,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Codec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -35,7 +36,7 @@ public final class EntryProof {
 
     /** The bytes to store or to hand on. */
     public byte[] encode() {
-        return Signature.write(out -> {
+        return Codec.bytesOf(out -> {
             out.writeRawBytes(MAGIC);
             out.writeByteArrayNoTag(proof.encode().unsafeArray());
             for (String declaration : declarations) {

@@ -63,8 +63,8 @@ final class HostedObjects {
     }
 
     HostedObjects() {
-        serve(new HostedObject(
-                Declarations.class, () -> new Catalogue(tables), tables)); // It has no state, and so is in no snapshot.
+        // This object has no state, so it is served but not listed in snapshots.
+        serve(new HostedObject(Declarations.class, () -> new Catalogue(tables), tables));
     }
 
     void add(Class<?> type, Supplier<?> object) {
@@ -83,7 +83,7 @@ final class HostedObjects {
         }
     }
 
-    /** Only these can have been there when a call of the first format was logged. */
+    /** The objects that can have existed when a call of the first format was logged. */
     private List<String> namesOfPlainObjects() {
         return objects.values().stream()
                 .filter(object -> !object.hasOnlyStoredFields())
@@ -248,11 +248,7 @@ final class HostedObjects {
 
     /** The stored collection to which a key of the map belongs; empty for the library's own entries. */
     Optional<String> collectionOf(Bytes key) {
-        try {
-            return Optional.of(tables.holding(key, Optional.of(key)).toString());
-        } catch (OperationRefusedException e) {
-            return Optional.empty();
-        }
+        return tables.find(key, Optional.of(key)).map(Table::toString);
     }
 
     /** A call of any method, as a client of a simulation makes it. */

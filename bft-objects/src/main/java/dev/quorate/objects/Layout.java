@@ -176,7 +176,7 @@ final class Layout<K, V> {
 
     // --- values
 
-    /** Throws an {@link UnfitException} unless the key and the value will be read back as they are. */
+    /** Throws an {@link UnfitException} unless the key and the value will be read back unchanged. */
     Bytes encodeValue(Bytes key, V value) {
         if (value == null) {
             throw new UnfitException("a value is null: remove the key instead");

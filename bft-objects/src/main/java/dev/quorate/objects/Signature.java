@@ -11,10 +11,7 @@ import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
@@ -99,13 +96,7 @@ final class Signature {
     boolean isMeantBy(Method other) {
         return method.getName().equals(other.getName())
                 && Arrays.equals(method.getGenericParameterTypes(), other.getGenericParameterTypes())
-                && boxed(returned(method)).equals(boxed(returned(other)));
-    }
-
-    private static Type boxed(Type type) {
-        return type instanceof Class<?> simple
-                ? MethodType.methodType(simple).wrap().returnType()
-                : type;
+                && Codecs.boxed(returned(method)).equals(Codecs.boxed(returned(other)));
     }
 
     Method method() {
@@ -158,7 +149,7 @@ final class Signature {
     // --- a call
 
     byte[] call(Object[] arguments) {
-        return write(out -> {
+        return Codec.bytesOf(out -> {
             out.writeFixed64NoTag(Call.DESCRIBED);
             out.writeStringNoTag(description);
             writeArguments(arguments, out);
@@ -166,7 +157,7 @@ final class Signature {
     }
 
     byte[] firstFormat(Object[] arguments) {
-        return write(out -> {
+        return Codec.bytesOf(out -> {
             out.writeFixed64NoTag(id);
             writeArguments(arguments, out);
         });
@@ -204,22 +195,6 @@ final class Signature {
                 .orElseThrow(() -> InvocationException.refused(
                         (name + " threw " + shape + ", which this client's version does not declare")
                                 .getBytes(StandardCharsets.UTF_8)));
-    }
-
-    interface Writer {
-        void write(CodedOutputStream out) throws IOException;
-    }
-
-    static byte[] write(Writer writer) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
-        try {
-            writer.write(out);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
-        }
-        return bytes.toByteArray();
     }
 
     @Override

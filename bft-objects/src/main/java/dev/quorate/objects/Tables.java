@@ -44,11 +44,16 @@ final class Tables {
         return table;
     }
 
-    /** The table within which a range of the map lies. On any thread. */
-    Table<?, ?> holding(Bytes from, Optional<Bytes> to) throws OperationRefusedException {
+    /** The table that contains a range of the map; empty if none does. On any thread. */
+    Optional<Table<?, ?>> find(Bytes from, Optional<Bytes> to) {
         return all.values().stream()
                 .filter(table -> table.layout().holds(from, to))
-                .findFirst()
+                .findFirst();
+    }
+
+    /** The same for a range that a client names, which is refused if no table contains it. */
+    Table<?, ?> holding(Bytes from, Optional<Bytes> to) throws OperationRefusedException {
+        return find(from, to)
                 .orElseThrow(() -> new OperationRefusedException("The replicas have no such stored collection: check"
                         + " the interface, the field's name and the type of its keys"));
     }

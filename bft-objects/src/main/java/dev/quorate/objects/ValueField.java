@@ -62,7 +62,7 @@ record ValueField(Field field, Codec<Object> codec, Contents none) implements St
 
     @Override
     public void write(Contents contents, SnapshotWriter out) throws IOException {
-        out.writeByteArray(Signature.write(coded -> contents.write(0, coded)));
+        out.writeByteArray(Codec.bytesOf(coded -> contents.write(0, coded)));
     }
 
     @Override

@@ -88,7 +88,7 @@ public final class Watch<K, V> {
         return new Changes<>(changes, told.hasGap());
     }
 
-    /** Up to where it has told everything. Keep it to {@linkplain Entries#watch(BftClient, Span, SequenceNumber) resume} later. */
+    /** The position up to which all changes have been reported. Keep it to {@linkplain Entries#watch(BftClient, Span, SequenceNumber) resume} later. */
     public SequenceNumber position() {
         return position;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.tools.Toolbox;
 import java.util.Arrays;
@@ -53,7 +54,7 @@ class MethodsTest {
 
     /** A call whose only argument is null. */
     private static byte[] described(String description) {
-        return Signature.write(out -> {
+        return Codec.bytesOf(out -> {
             out.writeFixed64NoTag(Call.DESCRIBED);
             out.writeStringNoTag(description);
             out.writeBoolNoTag(false);
@@ -72,7 +73,7 @@ class MethodsTest {
 
     /** Each filter takes one byte, however many components it gets. */
     private static byte[] emptyFilters(int count) {
-        return Signature.write(out -> {
+        return Codec.bytesOf(out -> {
             out.writeFixed64NoTag(Call.DESCRIBED);
             out.writeStringNoTag("Journal.search(List<Filter()>)");
             out.writeBoolNoTag(true);

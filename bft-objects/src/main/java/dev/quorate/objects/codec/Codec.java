@@ -37,10 +37,21 @@ public interface Codec<T> extends Decoder<T> {
 
     /** The bytes of a value. */
     default byte[] encode(T value) {
+        return bytesOf(out -> write(value, out));
+    }
+
+    /** Writes any number of values. */
+    @FunctionalInterface
+    interface Writing {
+        void writeTo(CodedOutputStream out) throws IOException;
+    }
+
+    /** The bytes that {@code writing} writes. */
+    static byte[] bytesOf(Writing writing) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
         try {
-            write(value, out);
+            writing.writeTo(out);
             out.flush();
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot fail", e);

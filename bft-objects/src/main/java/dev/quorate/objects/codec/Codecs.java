@@ -3,6 +3,7 @@ package dev.quorate.objects.codec;
 import dev.quorate.objects.codec.Container.OfCollection;
 import dev.quorate.objects.codec.Container.OfMap;
 import dev.quorate.objects.evolution.ConvertedBy;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -88,7 +89,14 @@ public final class Codecs {
                 : cast(new EntryCodec<>(codecs.key(arguments[0]), codecs.codec(arguments[1], field)));
     }
 
-    /** Those of a field's declared type. */
+    /** The wrapper class of a primitive type. Any other type stays as it is. */
+    public static Type boxed(Type type) {
+        return type instanceof Class<?> simple
+                ? MethodType.methodType(simple).wrap().returnType()
+                : type;
+    }
+
+    /** The type arguments of a field's declared type. */
     public static Type[] typeArguments(Field field) {
         if (!(field.getGenericType() instanceof ParameterizedType generic)) {
             throw new UnfitException("it is a raw type: declare it with its type arguments");

@@ -2,7 +2,6 @@ package dev.quorate.objects.codec;
 
 import dev.quorate.objects.evolution.ConvertedBy;
 import java.io.IOException;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -65,12 +64,12 @@ record Converting(Codec<Object> codec, List<Converter> converters) implements Wr
             for (Type each : type.getGenericInterfaces()) {
                 if (each instanceof ParameterizedType function
                         && function.getRawType() == Function.class
-                        && function.getActualTypeArguments()[1].equals(boxed(present))) {
+                        && function.getActualTypeArguments()[1].equals(Codecs.boxed(present))) {
                     return new Converter(codecs.apply(function.getActualTypeArguments()[0]), create(type));
                 }
             }
             throw new UnfitException("the converter " + type.getSimpleName() + " has to implement Function<Earlier, "
-                    + boxed(present).getTypeName() + ">");
+                    + Codecs.boxed(present).getTypeName() + ">");
         }
 
         private Decoder<?> after(Decoder<Object> decoder) {
@@ -78,12 +77,6 @@ record Converting(Codec<Object> codec, List<Converter> converters) implements Wr
                 Object value = decoder.read(in);
                 return value == null ? null : function.apply(value);
             };
-        }
-
-        private static Type boxed(Type type) {
-            return type instanceof Class<?> simple
-                    ? MethodType.methodType(simple).wrap().returnType()
-                    : type;
         }
 
         @SuppressWarnings("unchecked") // It gets values of its first type argument only.

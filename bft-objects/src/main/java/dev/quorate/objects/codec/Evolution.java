@@ -26,7 +26,7 @@ public final class Evolution {
     private static final int MAX_DEFAULTS = 250_000;
 
     private final boolean isStrict;
-    /** Is told how many components of a record get defaults, before it is made. */
+    /** Called before each record is made, with the number of its components that get defaults. */
     private final IntConsumer onDefaults;
 
     private Evolution(boolean isStrict, IntConsumer onDefaults) {
@@ -34,7 +34,7 @@ public final class Evolution {
         this.onDefaults = onDefaults;
     }
 
-    /** A strict one for the arguments of one call. It limits defaults, which take memory but none of the client's bytes. */
+    /** Like {@link #STRICT}, for the arguments of one call. It limits defaults, which take memory but none of the client's bytes. */
     public static Evolution forOneCall() {
         int[] total = {0};
         return new Evolution(true, count -> {
@@ -121,15 +121,15 @@ public final class Evolution {
 
     private Decoder<?> composite(Shape written, Codec<?> codec) {
         Shape present = Shape.of(codec);
-        if (codec instanceof ContainerCodec<?, ?> container && isSameContainer(written, present)) {
-            return container(written, container);
-        } else if (!written.name().equals(present.name())) {
+        if (!written.name().equals(present.name())) {
             throw changed(written, codec.shape());
         } else if (codec instanceof EnumCodec && written.withoutConstants().kind() == Kind.SIMPLE) {
             requireConstants(written, present);
             return codec;
         } else if (written.kind() != present.kind()) {
             throw changed(written, codec.shape());
+        } else if (codec instanceof ContainerCodec<?, ?> container) {
+            return container(written, container);
         } else if (codec instanceof RecordCodec<?> record) {
             return record(written, record);
         } else if (codec instanceof SealedCodec<?> sealed) {
@@ -139,10 +139,6 @@ public final class Evolution {
             return in -> Optional.ofNullable(content.read(in));
         }
         throw changed(written, codec.shape());
-    }
-
-    private static boolean isSameContainer(Shape written, Shape present) {
-        return written.kind() == Kind.GENERIC && written.name().equals(present.name());
     }
 
     private <C, E> Decoder<C> container(Shape written, ContainerCodec<C, E> codec) {
