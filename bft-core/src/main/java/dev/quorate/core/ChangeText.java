@@ -21,6 +21,7 @@ public final class ChangeText {
     /** One line for each thing that differs; empty if the two say the same. Replicas are called by their numbers. */
     public static List<String> lines(ClusterConfig before, ClusterConfig next) {
         List<String> lines = new ArrayList<>();
+        versions(before.versions(), next.versions(), lines);
         if (before.protocol() != next.protocol()) {
             lines.add("the cluster goes on with " + next.protocol().configName() + " instead of "
                     + before.protocol().configName());
@@ -110,6 +111,17 @@ public final class ChangeText {
         return lines;
     }
 
+    private static void versions(Versions before, Versions next, List<String> lines) {
+        if (before.level() != next.level()) {
+            lines.add("the level is " + next.level() + " instead of " + before.level()
+                    + ": releases that do not speak it cannot come back");
+        }
+        if (before.service() != next.service()) {
+            lines.add("the service migrates from version " + before.service() + " to " + next.service()
+                    + ": code that does not run it cannot come back");
+        }
+    }
+
     private static void usigs(ClusterConfig before, ClusterConfig next, List<String> lines) {
         Function<UsigConfig, String> kind = usigs -> usigs.provider() + " " + usigs.settings();
         Optional<String> was = before.usig().map(kind);
@@ -126,9 +138,20 @@ public final class ChangeText {
         named(was, id -> !willBe.containsKey(id), "revoked", lines);
         named(
                 willBe,
-                id -> was.containsKey(id) && !was.get(id).equals(willBe.get(id)),
+                id -> was.containsKey(id)
+                        && !was.get(id).key().equals(willBe.get(id).key()),
                 "admitted with another key only",
                 lines);
+        named(
+                willBe,
+                id -> mayBackUp(willBe, id) && !mayBackUp(was, id),
+                "allowed to back up, and so to read everything",
+                lines);
+        named(willBe, id -> !mayBackUp(willBe, id) && mayBackUp(was, id), "no longer allowed to back up", lines);
+    }
+
+    private static boolean mayBackUp(Map<Integer, ClientInfo> clients, int id) {
+        return clients.containsKey(id) && clients.get(id).mayBackUp();
     }
 
     private static Map<Integer, ClientInfo> byId(ClusterConfig config) {

@@ -31,6 +31,7 @@ public final class ClusterChange {
     private boolean fastReads;
     private Administrators administrators;
     private Protocol protocol;
+    private Versions versions;
     /** Which kind of trusted counter the replicas have, if the protocol needs them. */
     private String usigProvider;
 
@@ -46,6 +47,7 @@ public final class ClusterChange {
         this.fastReads = inForce.fastReads();
         this.administrators = inForce.administrators();
         this.protocol = inForce.protocol();
+        this.versions = inForce.versions();
         inForce.usig().ifPresent(before -> {
             usigProvider = before.provider();
             usigSettings = before.settings();
@@ -53,8 +55,16 @@ public final class ClusterChange {
         });
     }
 
-    /** Starts an empty change to the configuration in force. */
+    /**
+     * Starts an empty change to the configuration in force.
+     *
+     * @throws IllegalArgumentException if the cluster is at the level of a later release
+     */
     public static ClusterChange of(ClusterConfig inForce) {
+        require(
+                !inForce.versions().isOfLaterRelease(),
+                "the cluster is at level " + inForce.versions().level()
+                        + ": change it with a release that speaks that level");
         return new ClusterChange(inForce);
     }
 
@@ -181,9 +191,41 @@ public final class ClusterChange {
 
     /** The client gets another key: requests that use the old key are refused from now on. */
     public ClusterChange clientKey(ClientId id, PublicKey key) {
-        if (clients.replace(id, new ClientInfo(id, key)) == null) {
-            throw new IllegalArgumentException("the cluster has no " + id);
-        }
+        clients.put(id, new ClientInfo(id, key, find(id).mayBackUp()));
+        return this;
+    }
+
+    /** Gives a client the right to fetch the whole state, or takes it away. Needs level 2. */
+    public ClusterChange mayBackUp(ClientId id, boolean allowed) {
+        clients.put(id, new ClientInfo(id, find(id).key(), allowed));
+        return this;
+    }
+
+    private ClientInfo find(ClientId id) {
+        return Optional.ofNullable(clients.get(id))
+                .orElseThrow(() -> new IllegalArgumentException("the cluster has no " + id));
+    }
+
+    // --- versions
+
+    /**
+     * Raises the level of formats and rules by one. There is no way back, and a replica whose release is too old stops.
+     *
+     * @throws IllegalArgumentException if this release knows no higher level
+     */
+    public ClusterChange raiseLevel() {
+        int level = inForce.versions().level();
+        require(level < Versions.newestLevel(), "the cluster is at level " + level + ", the newest of this release");
+        versions = new Versions(level + 1, versions.service());
+        return this;
+    }
+
+    /**
+     * Raises the version of the service by one, which {@linkplain ReplicatedService#migrate migrates} its state. There is no way
+     * back, and a replica whose code is too old stops. Needs level 2.
+     */
+    public ClusterChange raiseServiceVersion() {
+        versions = new Versions(versions.level(), inForce.versions().service() + 1);
         return this;
     }
 
@@ -231,7 +273,8 @@ public final class ClusterChange {
                 fastReads,
                 protocol == Protocol.MINBFT ? Optional.of(usigs(members)) : Optional.empty(),
                 administrators,
-                Epoch.planned(inForce.epoch().number() + 1, 0));
+                Epoch.planned(inForce.epoch().number() + 1, 0),
+                versions);
         requireSuccessor(inForce, next);
         require(!clients.isEmpty(), "at least one client has to stay: only clients can send the next change");
         members.forEach(replica -> requireFreeAddress(replica, next));
@@ -312,6 +355,7 @@ public final class ClusterChange {
         require(
                 next.signatureScheme().equals(inForce.signatureScheme()),
                 "the signature scheme cannot be changed while the cluster runs");
+        requireSuccessor(inForce.versions(), next.versions());
         for (ReplicaInfo replica : next.replicas()) {
             inForce.replicaNumbered(replica.number())
                     .filter(before -> next.usig().isPresent() && inForce.usig().isPresent())
@@ -347,6 +391,14 @@ public final class ClusterChange {
                 staying >= quorum,
                 "of " + next.n() + " replicas " + quorum + " have to work, and only " + staying
                         + " are members already: add fewer at once");
+    }
+
+    /** One step at a time: the code of each step has then run, and a migration runs under the rules that know it. */
+    private static void requireSuccessor(Versions inForce, Versions next) {
+        long levels = (long) next.level() - inForce.level();
+        long services = (long) next.service() - inForce.service();
+        require(levels >= 0 && services >= 0, "the level and the service version never go down");
+        require(levels + services <= 1, "a change raises either the level or the service version, and by one");
     }
 
     /** With the same provider an older one is fine: a replica may have got a newer one after the change was signed, and keeps it. */

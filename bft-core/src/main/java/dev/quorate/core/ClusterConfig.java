@@ -32,6 +32,7 @@ import java.util.regex.Pattern;
  *     simulated clusters, which bring counters of their own, do without
  * @param administrators who may change the configuration of the running cluster
  * @param epoch how often the configuration has changed, and the state from which the cluster continued
+ * @param versions the level of formats and rules, and the version of the service
  */
 public record ClusterConfig(
         Bytes clusterId,
@@ -43,7 +44,8 @@ public record ClusterConfig(
         boolean fastReads,
         Optional<UsigConfig> usig,
         Administrators administrators,
-        Epoch epoch) {
+        Epoch epoch,
+        Versions versions) {
 
     public static final int CLUSTER_ID_BYTES = 16;
     /** More replicas than this make no sense for protocols in which everybody talks to everybody. */
@@ -83,8 +85,17 @@ public record ClusterConfig(
         }
     }
 
-    /** A client that is admitted. */
-    public record ClientInfo(ClientId id, PublicKey key) {}
+    /**
+     * A client that is admitted.
+     *
+     * @param mayBackUp whether it may fetch the whole state, whatever the service allows it. Needs level 2
+     */
+    public record ClientInfo(ClientId id, PublicKey key, boolean mayBackUp) {
+        /** A client that may not back up. */
+        public ClientInfo(ClientId id, PublicKey key) {
+            this(id, key, false);
+        }
+    }
 
     /** A configuration without fast reads. */
     public ClusterConfig(
@@ -132,6 +143,32 @@ public record ClusterConfig(
                 Epoch.FIRST);
     }
 
+    /** A configuration at {@link Versions#FIRST}, like all that shorter constructors make: see {@link #withVersions}. */
+    public ClusterConfig(
+            Bytes clusterId,
+            Protocol protocol,
+            String signatureScheme,
+            List<ReplicaInfo> replicas,
+            List<ClientInfo> clients,
+            Limits limits,
+            boolean fastReads,
+            Optional<UsigConfig> usig,
+            Administrators administrators,
+            Epoch epoch) {
+        this(
+                clusterId,
+                protocol,
+                signatureScheme,
+                replicas,
+                clients,
+                limits,
+                fastReads,
+                usig,
+                administrators,
+                epoch,
+                Versions.FIRST);
+    }
+
     public ClusterConfig {
         replicas = List.copyOf(replicas);
         clients = List.copyOf(clients);
@@ -152,6 +189,9 @@ public record ClusterConfig(
                     + " bytes; there is room for " + MAX_SIGNATURE_BYTES);
         }
         requireDistinctMembers(scheme, replicas, clients);
+        if (versions.level() < 2 && clients.stream().anyMatch(ClientInfo::mayBackUp)) {
+            throw new IllegalArgumentException("a client's right to back up needs level 2: raise the level first");
+        }
         if (usig.isPresent()) {
             requireFit(usig.get(), protocol, replicas.size());
         }
@@ -297,13 +337,40 @@ public record ClusterConfig(
                         fastReads,
                         usig,
                         administrators,
-                        epoch);
+                        epoch,
+                        versions);
     }
 
     /** The same cluster with these administrators, for use before it first starts. Later, see {@link ClusterChange}. */
     public ClusterConfig withAdministrators(Administrators others) {
         return new ClusterConfig(
-                clusterId, protocol, signatureScheme, replicas, clients, limits, fastReads, usig, others, epoch);
+                clusterId,
+                protocol,
+                signatureScheme,
+                replicas,
+                clients,
+                limits,
+                fastReads,
+                usig,
+                others,
+                epoch,
+                versions);
+    }
+
+    /** The same cluster at these versions, for use before it first starts. Later, see {@link ClusterChange}. */
+    public ClusterConfig withVersions(Versions others) {
+        return new ClusterConfig(
+                clusterId,
+                protocol,
+                signatureScheme,
+                replicas,
+                clients,
+                limits,
+                fastReads,
+                usig,
+                administrators,
+                epoch,
+                others);
     }
 
     /** The same cluster with these trusted counters. */
@@ -318,7 +385,8 @@ public record ClusterConfig(
                 fastReads,
                 Optional.of(others),
                 administrators,
-                epoch);
+                epoch,
+                versions);
     }
 
     /**
@@ -342,7 +410,8 @@ public record ClusterConfig(
                 next.fastReads,
                 next.usigsAfter(this),
                 next.administrators,
-                new Epoch(next.epoch.number(), next.epoch.renewals(), begin, state));
+                new Epoch(next.epoch.number(), next.epoch.renewals(), begin, state),
+                next.versions);
     }
 
     /** Of each replica that had a USIG before the newest one: it may have got that after a change was signed. */
@@ -369,6 +438,14 @@ public record ClusterConfig(
     /** The client with that number; empty if it is not admitted. */
     public Optional<ClientInfo> clientNumbered(int number) {
         return clients.stream().filter(client -> client.id().value() == number).findFirst();
+    }
+
+    /**
+     * A digest of everything but the addresses, which may differ from one network to another. Layout and comments of the file do
+     * not count. Replicas of one epoch refuse each other if their fingerprints differ.
+     */
+    public Digest fingerprint() {
+        return Fingerprints.of(this);
     }
 
     /** A new random cluster id. */

@@ -36,7 +36,25 @@ final class ClusterConfigYaml {
     /** The document, a list, its entries; and some to spare. */
     private static final int MAX_DEPTH = 8;
 
+    private static final List<String> KEYS = List.of(
+            "format",
+            "clusterId",
+            "protocol",
+            "usig",
+            "usigSettings",
+            "signatures",
+            "fastReads",
+            "replicas",
+            "clients",
+            "limits",
+            "administrators",
+            "epoch",
+            "level");
+
     private final String where;
+
+    /** Those of the document, once they are read. They say which keys it may have. */
+    private Versions versions = Versions.FIRST;
 
     private ClusterConfigYaml(String where) {
         this.where = where;
@@ -74,22 +92,8 @@ final class ClusterConfigYaml {
             throw new ConfigException(where + " is not valid YAML: " + e.getMessage(), e);
         }
         Map<?, ?> root = map(document, "the document");
-        requireKeys(
-                root,
-                "the document",
-                Set.of(
-                        "format",
-                        "clusterId",
-                        "protocol",
-                        "usig",
-                        "usigSettings",
-                        "signatures",
-                        "fastReads",
-                        "replicas",
-                        "clients",
-                        "limits",
-                        "administrators",
-                        "epoch"));
+        versions = versions(root);
+        requireKeys(root, "the document", known(KEYS, "serviceVersion"));
         if (integer(root, "format", "the document") != FORMAT) {
             throw error("format has to be " + FORMAT);
         }
@@ -114,7 +118,23 @@ final class ClusterConfigYaml {
                         fastReads,
                         usig,
                         administrators(root, scheme),
-                        epoch(root)));
+                        epoch(root),
+                        versions));
+    }
+
+    private Versions versions(Map<?, ?> root) {
+        String what = "the document";
+        int level = root.containsKey("level") ? integer(root, "level", what) : Versions.FIRST.level();
+        int service = root.containsKey("serviceVersion") ? integer(root, "serviceVersion", what) : 0;
+        return checked(what, () -> new Versions(level, service));
+    }
+
+    private Set<String> known(List<String> keys, String sinceLevel2) {
+        Set<String> known = new LinkedHashSet<>(keys);
+        if (versions.level() >= 2) {
+            known.add(sinceLevel2);
+        }
+        return known;
     }
 
     private Administrators administrators(Map<?, ?> root, String scheme) {
@@ -213,10 +233,11 @@ final class ClusterConfigYaml {
         for (Object entry : list(root, "clients")) {
             String what = "clients[" + clients.size() + "]";
             Map<?, ?> client = map(entry, what);
-            requireKeys(client, what, Set.of("id", "key"));
+            requireKeys(client, what, known(List.of("id", "key"), "backup"));
             int id = integer(client, "id", what);
             PublicKey key = new PublicKey(scheme, hex(client, "key", what));
-            clients.add(checked(what, () -> new ClientInfo(new ClientId(id), key)));
+            boolean mayBackUp = flag(client, "backup");
+            clients.add(checked(what, () -> new ClientInfo(new ClientId(id), key, mayBackUp)));
         }
         return clients;
     }
@@ -295,6 +316,9 @@ final class ClusterConfigYaml {
     }
 
     private void requireKeys(Map<?, ?> map, String what, Set<String> known) {
+        if (versions.isOfLaterRelease()) {
+            return; // Clients keep working without the new keys. Replicas refuse the level itself.
+        }
         for (Object key : map.keySet()) {
             if (!known.contains(String.valueOf(key))) {
                 throw error(what + ": unknown key '" + key + "'; known: "
@@ -315,7 +339,9 @@ final class ClusterConfigYaml {
                 .append("\n\n# Random, and part of everything that is signed: what another cluster signed is worth")
                 .append(" nothing here.\nclusterId: \"")
                 .append(config.clusterId().toHex())
-                .append("\"\n\n# pbft: n = 3f+1 replicas. minbft: n = 2f+1, and a trusted counter at each.\nprotocol: ")
+                .append('"')
+                .append(versions(config.versions()))
+                .append("\n\n# pbft: n = 3f+1 replicas. minbft: n = 2f+1, and a trusted counter at each.\nprotocol: ")
                 .append(config.protocol().configName())
                 .append(config.usig().map(UsigYaml::write).orElse(""))
                 .append("\n\n# The signature implementation, the same for the whole cluster.\nsignatures: \"")
@@ -348,7 +374,7 @@ final class ClusterConfigYaml {
                     .append(client.id().value())
                     .append("\n    key: \"")
                     .append(client.key().encoded().toHex())
-                    .append("\"\n");
+                    .append(client.mayBackUp() ? "\"\n    backup: true\n" : "\"\n");
         }
         out.append(administrators(config.administrators())).append(epoch(config.epoch()));
         out.append("\n"
@@ -368,6 +394,14 @@ final class ClusterConfigYaml {
                     .append('\n');
         }
         return out.toString();
+    }
+
+    /** Nothing at level 1, so that earlier releases read the file. */
+    private static String versions(Versions versions) {
+        return versions.equals(Versions.FIRST)
+                ? ""
+                : "\n\n# The level of Quorate's formats and rules, and the version of the service. An upgrade raises them.\nlevel: "
+                        + versions.level() + "\nserviceVersion: " + versions.service();
     }
 
     private static String administrators(Administrators administrators) {

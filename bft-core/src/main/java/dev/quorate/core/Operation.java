@@ -15,6 +15,7 @@ public final class Operation {
     private final Bytes bytes;
     private final AgreedValues agreed;
     private final int index;
+    private final int serviceVersion;
 
     /** An operation without agreed values: for reads, and for tests of a service. */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes) {
@@ -26,11 +27,32 @@ public final class Operation {
      * @param index its place in that batch
      */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes, AgreedValues agreed, int index) {
+        this(client, sequenceNumber, bytes, agreed, index, 0);
+    }
+
+    private Operation(
+            ClientId client,
+            SequenceNumber sequenceNumber,
+            Bytes bytes,
+            AgreedValues agreed,
+            int index,
+            int serviceVersion) {
         this.client = client;
         this.sequenceNumber = sequenceNumber;
         this.bytes = bytes;
         this.agreed = agreed;
         this.index = index;
+        this.serviceVersion = serviceVersion;
+    }
+
+    /** The same operation in another version of the service, for tests. The constructors give version 0. */
+    public Operation withServiceVersion(int version) {
+        return version == serviceVersion ? this : new Operation(client, sequenceNumber, bytes, agreed, index, version);
+    }
+
+    /** The {@linkplain ReplicatedService#version version} of the service that is in force at its position. */
+    public int serviceVersion() {
+        return serviceVersion;
     }
 
     /** The agreed time: the primary's clock, the same at every replica; never goes back. Use it instead of a clock. */

@@ -133,6 +133,7 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
                 inForce.fastReads(),
                 inForce.usig().map(before -> new UsigConfig(before.provider(), before.settings(), usigs)),
                 inForce.administrators(),
-                Epoch.planned(inForce.epoch().number(), renewals));
+                Epoch.planned(inForce.epoch().number(), renewals),
+                inForce.versions());
     }
 }

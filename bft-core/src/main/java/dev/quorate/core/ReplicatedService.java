@@ -51,4 +51,29 @@ public interface ReplicatedService {
 
     /** Replaces the whole state by one that {@link #snapshot} wrote, perhaps on another machine. */
     void restore(SnapshotReader in) throws IOException;
+
+    /**
+     * The newest version that this code can run. Raise it by one whenever results or states change.
+     *
+     * <p>The cluster's configuration says which version is in force, and {@link Operation#serviceVersion}, {@link
+     * SnapshotWriter#serviceVersion} and {@link SnapshotReader#serviceVersion} repeat it. In each version, the code must give the
+     * same results and write the same states as the code that introduced it. So replicas can get new code one at a time.
+     */
+    default int version() {
+        return 0;
+    }
+
+    /** The oldest version that this code can still run. A replica refuses to start in a cluster at an older one. */
+    default int oldestVersion() {
+        return 0;
+    }
+
+    /**
+     * Converts the state from {@code version - 1} to {@code version}. It runs once, at the same position in every replica, when
+     * administrators have {@linkplain ClusterChange#raiseServiceVersion raised the version}. It must be deterministic. A cluster
+     * that begins at a version does not run the migrations up to it.
+     *
+     * <p>If it throws, the replica stops, and runs it again at its next start. Clients wait meanwhile.
+     */
+    default void migrate(int version) throws Exception {}
 }

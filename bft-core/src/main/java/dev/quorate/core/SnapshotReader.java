@@ -7,8 +7,21 @@ import java.nio.charset.StandardCharsets;
 
 /** Where a service reads a state that a {@link SnapshotWriter} wrote. */
 public final class SnapshotReader extends DataInputStream {
+    private final int serviceVersion;
+
+    /** For a state of version 0. */
     public SnapshotReader(InputStream in) {
+        this(in, 0);
+    }
+
+    public SnapshotReader(InputStream in, int serviceVersion) {
         super(in);
+        this.serviceVersion = serviceVersion;
+    }
+
+    /** The {@linkplain ReplicatedService#version version} of the service in which the state was written. */
+    public int serviceVersion() {
+        return serviceVersion;
     }
 
     /** Reads what {@link SnapshotWriter#writeByteArray} wrote. A state is verified before it gets here. */

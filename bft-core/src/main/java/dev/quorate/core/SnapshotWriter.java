@@ -8,8 +8,21 @@ import java.nio.charset.StandardCharsets;
 
 /** Where a service writes its state. The primitive writes are big-endian, as in {@link java.io.DataOutput}. */
 public class SnapshotWriter extends DataOutputStream {
+    private final int serviceVersion;
+
+    /** For a state of version 0. */
     public SnapshotWriter(OutputStream out) {
+        this(out, 0);
+    }
+
+    public SnapshotWriter(OutputStream out, int serviceVersion) {
         super(out);
+        this.serviceVersion = serviceVersion;
+    }
+
+    /** The {@linkplain ReplicatedService#version version} of the service in whose format the state must be written. */
+    public final int serviceVersion() {
+        return serviceVersion;
     }
 
     /** Writes the length (4 bytes) and then the bytes, for {@link SnapshotReader#readByteArray()}. */

@@ -1,0 +1,76 @@
+package dev.quorate.core;
+
+/**
+ * The versions that are in force in a cluster. Replicas may run newer code, but act as these say. So they can be upgraded one at
+ * a time, and can go back, until a {@linkplain ClusterChange#raiseLevel change} raises a version. None ever goes down.
+ *
+ * @param level of Quorate's formats and rules
+ * @param service of the replicated service: see {@link ReplicatedService#version}
+ */
+public record Versions(int level, int service) {
+    /** Those of a configuration that names none. */
+    public static final Versions FIRST = new Versions(1, 0);
+
+    private static final int OLDEST_LEVEL = 1;
+    private static final int NEWEST_LEVEL = 2;
+
+    public Versions {
+        if (level < 1) {
+            throw new IllegalArgumentException("level must be at least 1, not " + level);
+        }
+        if (service < 0) {
+            throw new IllegalArgumentException("serviceVersion must be at least 0, not " + service);
+        }
+        if (service > 0 && level < 2) {
+            throw new IllegalArgumentException("a serviceVersion needs level 2: raise the level first");
+        }
+    }
+
+    /** For a new cluster: this release's newest level, and the first version of the service. */
+    public static Versions newest() {
+        return new Versions(NEWEST_LEVEL, 0);
+    }
+
+    /** For a new cluster: this release's newest level, and the newest version of the service. */
+    public static Versions newest(ReplicatedService service) {
+        return new Versions(NEWEST_LEVEL, service.version());
+    }
+
+    /** The oldest level that this release speaks. */
+    public static int oldestLevel() {
+        return OLDEST_LEVEL;
+    }
+
+    /** The newest level that this release speaks. */
+    public static int newestLevel() {
+        return NEWEST_LEVEL;
+    }
+
+    /**
+     * Whether the level is that of a later release. A client still works then. It cannot change the cluster or write its
+     * configuration, because it does not know all keys.
+     */
+    public boolean isOfLaterRelease() {
+        return level > NEWEST_LEVEL;
+    }
+
+    /** Throws {@link ConfigException}, which says what to do, unless this release and this service can run these versions. */
+    public void requireSupportedBy(ReplicatedService code) {
+        if (isOfLaterRelease()) {
+            throw new ConfigException("the cluster is at level " + level + ", and this release of Quorate speaks up to"
+                    + " level " + NEWEST_LEVEL + ": upgrade Quorate, and start this replica again");
+        }
+        if (level < OLDEST_LEVEL) {
+            throw new ConfigException("the cluster is at level " + level + ", and this release of Quorate needs level "
+                    + OLDEST_LEVEL + ": raise the level with the previous release first");
+        }
+        if (service > code.version()) {
+            throw new ConfigException("the cluster is at service version " + service + ", and this code runs up to"
+                    + " version " + code.version() + ": upgrade the service, and start this replica again");
+        }
+        if (service < code.oldestVersion()) {
+            throw new ConfigException("the cluster is at service version " + service + ", and this code needs version "
+                    + code.oldestVersion() + ": raise the service version with the previous code first");
+        }
+    }
+}
