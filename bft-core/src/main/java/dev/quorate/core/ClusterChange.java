@@ -221,7 +221,7 @@ public final class ClusterChange {
     }
 
     /**
-     * Raises the version of the service by one, which {@linkplain ReplicatedService#migrate migrates} its state. There is no way
+     * Raises the version of the service by one, which {@linkplain ReplicatedService#migrateToVersion migrates} its state. There is no way
      * back, and a replica whose code is too old stops. Needs level 2.
      */
     public ClusterChange raiseServiceVersion() {

@@ -50,7 +50,7 @@ public final class Operation {
         return version == serviceVersion ? this : new Operation(client, sequenceNumber, bytes, agreed, index, version);
     }
 
-    /** The {@linkplain ReplicatedService#version version} of the service that is in force at its position. */
+    /** The {@linkplain ReplicatedService#newestServiceVersion version} of the service that is in force at its position. */
     public int serviceVersion() {
         return serviceVersion;
     }

@@ -59,12 +59,12 @@ public interface ReplicatedService {
      * SnapshotWriter#serviceVersion} and {@link SnapshotReader#serviceVersion} repeat it. In each version, the code must give the
      * same results and write the same states as the code that introduced it. So replicas can get new code one at a time.
      */
-    default int version() {
+    default int newestServiceVersion() {
         return 0;
     }
 
     /** The oldest version that this code can still run. A replica refuses to start in a cluster at an older one. */
-    default int oldestVersion() {
+    default int oldestServiceVersion() {
         return 0;
     }
 
@@ -75,5 +75,5 @@ public interface ReplicatedService {
      *
      * <p>If it throws, the replica stops, and runs it again at its next start. Clients wait meanwhile.
      */
-    default void migrate(int version) throws Exception {}
+    default void migrateToVersion(int version) throws Exception {}
 }

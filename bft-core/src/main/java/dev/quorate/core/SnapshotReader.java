@@ -19,7 +19,7 @@ public final class SnapshotReader extends DataInputStream {
         this.serviceVersion = serviceVersion;
     }
 
-    /** The {@linkplain ReplicatedService#version version} of the service in which the state was written. */
+    /** The {@linkplain ReplicatedService#newestServiceVersion version} of the service in which the state was written. */
     public int serviceVersion() {
         return serviceVersion;
     }

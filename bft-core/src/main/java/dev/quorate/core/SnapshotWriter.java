@@ -20,7 +20,7 @@ public class SnapshotWriter extends DataOutputStream {
         this.serviceVersion = serviceVersion;
     }
 
-    /** The {@linkplain ReplicatedService#version version} of the service in whose format the state must be written. */
+    /** The {@linkplain ReplicatedService#newestServiceVersion version} of the service in whose format the state must be written. */
     public final int serviceVersion() {
         return serviceVersion;
     }

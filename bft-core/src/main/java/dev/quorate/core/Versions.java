@@ -5,7 +5,7 @@ package dev.quorate.core;
  * a time, and can go back, until a {@linkplain ClusterChange#raiseLevel change} raises a version. None ever goes down.
  *
  * @param level of Quorate's formats and rules
- * @param service of the replicated service: see {@link ReplicatedService#version}
+ * @param service of the replicated service: see {@link ReplicatedService#newestServiceVersion}
  */
 public record Versions(int level, int service) {
     /** Those of a configuration that names none. */
@@ -33,7 +33,7 @@ public record Versions(int level, int service) {
 
     /** For a new cluster: this release's newest level, and the newest version of the service. */
     public static Versions newest(ReplicatedService service) {
-        return new Versions(NEWEST_LEVEL, service.version());
+        return new Versions(NEWEST_LEVEL, service.newestServiceVersion());
     }
 
     /** The oldest level that this release speaks. */
@@ -64,13 +64,14 @@ public record Versions(int level, int service) {
             throw new ConfigException("the cluster is at level " + level + ", and this release of Quorate needs level "
                     + OLDEST_LEVEL + ": raise the level with the previous release first");
         }
-        if (service > code.version()) {
-            throw new ConfigException("the cluster is at service version " + service + ", and this code runs up to"
-                    + " version " + code.version() + ": upgrade the service, and start this replica again");
+        if (service > code.newestServiceVersion()) {
+            throw new ConfigException(
+                    "the cluster is at service version " + service + ", and this code runs up to" + " version "
+                            + code.newestServiceVersion() + ": upgrade the service, and start this replica again");
         }
-        if (service < code.oldestVersion()) {
+        if (service < code.oldestServiceVersion()) {
             throw new ConfigException("the cluster is at service version " + service + ", and this code needs version "
-                    + code.oldestVersion() + ": raise the service version with the previous code first");
+                    + code.oldestServiceVersion() + ": raise the service version with the previous code first");
         }
     }
 }
