@@ -183,7 +183,7 @@ public final class Node {
     }
 
     /** The ids of all children of a node that was read, in their order. */
-    List<NodeId> childIds() {
+    public List<NodeId> childIds() {
         List<NodeId> ids = new ArrayList<>();
         for (int entry = 0; entry < count(); entry++) {
             if (isChild(entry)) {

@@ -1,5 +1,6 @@
 package dev.quorate.core.wire;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MessageType.Proof;
@@ -51,6 +52,12 @@ public record Envelope(
                 MessageCodec.encodePayload(message),
                 quoted.signature(),
                 Bytes.EMPTY);
+    }
+
+    /** The frame of a message whose type has neither a signature nor a body, in the epoch of {@code config}. */
+    public static Bytes unsignedFrame(ClusterConfig config, ReplicaMessage message) {
+        return MessageCodec.encode(
+                quoting(config.clusterId(), config.epoch().code(), new Signed<>(message, Bytes.EMPTY)));
     }
 
     /** The same with {@code content} beside the signed payload. */

@@ -181,17 +181,21 @@ class ArchitectureTest {
     // --- packages of the core
 
     /** What the public package names of those below it, and why. */
-    private static final Map<String, String> KNOWN_BELOW = Map.of(
-            "Replica -> storage.StoreProvider", "an application chooses the store of a replica",
-            "ClusterFolder -> storage.FileStore", "a replica that is started from a folder has its store there",
-            "ReplicaStatus -> storage.Durability", "an operator sees what a replica's store promises",
-            "MapService -> map.ServiceMap", "it holds the map, also outside a replica",
-            "StateProof -> proof.ProofContent", "a proof is decoded without a runtime",
-            "StateProof -> proof.ProofChecker", "and checked without one",
-            "Replica -> runtime.ReplicaObserver", "a recorder is told all that a replica does",
-            "Replica -> runtime.ReplicaSetup", "what the runtime starts a replica with",
-            "Replica -> runtime.RuntimeProvider", "the runtime is found on the class path",
-            "BftClient -> runtime.RuntimeProvider", "the same, for a client");
+    private static final Map<String, String> KNOWN_BELOW = Map.ofEntries(
+            Map.entry("Backup -> backup.BackupReader", "a backup is verified without a runtime"),
+            Map.entry("Backup -> backup.Trust", "against a configuration or a fingerprint"),
+            Map.entry("Replica -> storage.StoreProvider", "an application chooses the store of a replica"),
+            Map.entry(
+                    "ClusterFolder -> storage.FileStore",
+                    "a replica that is started from a folder has its store there"),
+            Map.entry("ReplicaStatus -> storage.Durability", "an operator sees what a replica's store promises"),
+            Map.entry("MapService -> map.ServiceMap", "it holds the map, also outside a replica"),
+            Map.entry("StateProof -> proof.ProofContent", "a proof is decoded without a runtime"),
+            Map.entry("StateProof -> proof.ProofChecker", "and checked without one"),
+            Map.entry("Replica -> runtime.ReplicaObserver", "a recorder is told all that a replica does"),
+            Map.entry("Replica -> runtime.ReplicaSetup", "what the runtime starts a replica with"),
+            Map.entry("Replica -> runtime.RuntimeProvider", "the runtime is found on the class path"),
+            Map.entry("BftClient -> runtime.RuntimeProvider", "the same, for a client"));
 
     @ArchTest
     static void thePublicPackageKnowsNothingElseOfWhatImplementsIt(JavaClasses all) {

@@ -1,0 +1,51 @@
+package dev.quorate.core;
+
+import dev.quorate.core.backup.BackupReader;
+import dev.quorate.core.backup.Trust;
+import dev.quorate.crypto.Digest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * What a backup file holds, and how much of it is proven. The state at {@code checkpoint} is always proven: otherwise the file is
+ * refused. Nothing in a file proves that it is the newest backup.
+ *
+ * @param config the configuration of the checkpoint's epoch, as the file states it
+ * @param isConfigProven whether that configuration is proven, too. The batches after the checkpoint are proven only if it is
+ * @param checkpoint the position of the state in the file
+ * @param position the last position that the file covers; after {@code checkpoint} if it has batches from replicas' logs
+ * @param entries the number of entries in the service's map at the checkpoint
+ * @param serviceFiles the names of the service's own files in it. No replica has signed these
+ * @param bytes the length of the file
+ * @param digest the SHA-256 of the file, as {@code sha256sum} prints it
+ */
+public record Backup(
+        ClusterConfig config,
+        boolean isConfigProven,
+        SequenceNumber checkpoint,
+        SequenceNumber position,
+        long entries,
+        List<String> serviceFiles,
+        long bytes,
+        Digest digest) {
+
+    public Backup {
+        serviceFiles = List.copyOf(serviceFiles);
+    }
+
+    /**
+     * Reads and verifies a whole file, without a key or a connection. Needs little memory, whatever the file's size.
+     *
+     * @param cluster a configuration of the cluster that you trust, of any epoch
+     * @throws InvalidBackupException if the file is not whole, or {@code cluster} does not prove its state
+     */
+    public static Backup verify(Path file, ClusterConfig cluster) throws IOException {
+        return BackupReader.verify(file, Trust.in(cluster));
+    }
+
+    /** The same with the fingerprint of the configuration of the backup's own epoch. */
+    public static Backup verify(Path file, Digest fingerprint) throws IOException {
+        return BackupReader.verify(file, Trust.inFingerprint(fingerprint));
+    }
+}

@@ -1,0 +1,70 @@
+package dev.quorate.core.backup;
+
+import dev.quorate.core.Backup;
+import dev.quorate.crypto.PrivateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * A backup on its way to a file. It has a temporary name until it is complete, synced and verified, and only its owner may read it.
+ * It never replaces a file. Closing it deletes what was not published. Not thread-safe.
+ */
+public final class BackupFile implements Closeable {
+    private final Path target;
+    private final Path temporary;
+    private final FileChannel channel;
+
+    /** Creates the temporary file beside {@code target}. Throws {@link FileAlreadyExistsException} if {@code target} exists. */
+    public BackupFile(Path target) throws IOException {
+        this.target = target;
+        requireAbsent();
+        Path directory = target.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) {
+            throw new NoSuchFileException(directory.toString(), null, "there is no such folder");
+        }
+        temporary = Files.createTempFile(
+                directory, target.getFileName() + ".", ".partial", PrivateFiles.ownerOnly(target, "rw-------"));
+        channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
+    }
+
+    /** Discards all that was written, and writes a head. */
+    public BackupWriter begin(BackupHead head) throws IOException {
+        channel.truncate(0);
+        return new BackupWriter(Channels.newOutputStream(channel), head);
+    }
+
+    /** After {@link BackupWriter#finish}: syncs the file, reads and verifies all of it, and gives it its name. */
+    public Backup publish(Trust trust) throws IOException {
+        channel.force(true);
+        channel.close();
+        Backup backup = BackupReader.verify(temporary, trust);
+        requireAbsent();
+        Files.move(temporary, target);
+        PrivateFiles.syncDirectory(target.toAbsolutePath().getParent());
+        return backup;
+    }
+
+    private void requireAbsent() throws FileAlreadyExistsException {
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileAlreadyExistsException(
+                    target.toString(), null, "it exists already, and a backup replaces no file: choose another name");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            channel.close();
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+}

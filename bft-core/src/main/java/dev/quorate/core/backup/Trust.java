@@ -1,0 +1,87 @@
+package dev.quorate.core.backup;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.proof.Evidence;
+import dev.quorate.crypto.Digest;
+import java.util.function.Predicate;
+
+/** What the reader of a backup believes without it. The configuration inside a file proves nothing by itself. */
+@FunctionalInterface
+public interface Trust {
+
+    /**
+     * Judges a head whose certificate is valid in its own configuration.
+     *
+     * @return true if the configuration and the state are proven, false if only the state is
+     * @throws InvalidBackupException if not even the state is proven
+     */
+    boolean provesConfig(BackupHead head) throws InvalidBackupException;
+
+    /** Trust in the configuration with this fingerprint. It proves backups of its own epoch only. */
+    static Trust inFingerprint(Digest fingerprint) {
+        return inFingerprint(fingerprint::equals);
+    }
+
+    /** The same for a fingerprint in another form, such as the short one that people compare. */
+    static Trust inFingerprint(Predicate<Digest> isTrusted) {
+        return head -> {
+            if (!isTrusted.test(head.config().fingerprint())) {
+                throw new InvalidBackupException(
+                        "the backup's configuration has another fingerprint. It claims to be of "
+                                + head.config().epoch() + ": use the fingerprint of that epoch, or a cluster.yaml");
+            }
+            return true;
+        };
+    }
+
+    /**
+     * Trust in a configuration of any epoch. It proves the backup's configuration if it is the same, or if the handovers lead from
+     * it to the same. Otherwise it proves the state if {@code f+1} of its replicas have signed that: one of them is correct.
+     */
+    static Trust in(ClusterConfig trusted) {
+        return head -> {
+            if (!head.config().clusterId().equals(trusted.clusterId())) {
+                throw new InvalidBackupException("the backup is of another cluster than the configuration, whose id is "
+                        + trusted.clusterId().toHex());
+            }
+            ClusterConfig reached;
+            try {
+                reached = Evidence.OF_BACKUP.follow(
+                        trusted, head.handovers(), head.config().epoch().code());
+            } catch (InvalidProofException e) {
+                requireKnownState(trusted, head);
+                return false;
+            }
+            if (!reached.fingerprint().equals(head.config().fingerprint())) {
+                throw new InvalidBackupException("the backup's configuration of "
+                        + head.config().epoch()
+                        + " differs from the trusted one: one of them was altered. Use cluster.yaml from a replica");
+            }
+            return true;
+        };
+    }
+
+    private static void requireKnownState(ClusterConfig trusted, BackupHead head) throws InvalidBackupException {
+        ClusterConfig claimed = head.config();
+        StableCertificate certificate = head.certificate();
+        boolean isSigned = !certificate.equals(StableCertificate.ofBegin(claimed.epoch()))
+                && claimed.signatureScheme().equals(trusted.signatureScheme());
+        long known = certificate.checkpoints().stream()
+                .map(signed -> claimed.replica(signed.message().replica()).key())
+                .filter(key -> isSigned && trusted.replicaWithKey(key).isPresent())
+                .count();
+        if (known <= trusted.f()) {
+            boolean isOlder =
+                    Epoch.isBefore(claimed.epoch().code(), trusted.epoch().code());
+            throw new InvalidBackupException("the backup claims to be of " + claimed.epoch()
+                    + ", and the configuration of " + trusted.epoch() + " cannot prove it: "
+                    + (isOlder ? "" : "no valid handovers lead there, and ") + known
+                    + " of its replicas have signed the state, where " + (trusted.f() + 1)
+                    + " are needed. Use cluster.yaml or the fingerprint of " + claimed.epoch());
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.quorate.core.proof;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.Stable;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.wire.Envelope;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+
+/** Verifies the HANDOVERs and the certificate that lead from a trusted configuration to the root of a state. */
+public final class Evidence {
+    static final Evidence OF_PROOF = new Evidence("proof");
+    public static final Evidence OF_BACKUP = new Evidence("backup");
+
+    /** What refusals call the file. */
+    private final String noun;
+
+    private Evidence(String noun) {
+        this.noun = noun;
+    }
+
+    /** The certificate in the frame of a STABLE, if it is valid in the epoch of {@code config}. */
+    public StableCertificate certificate(Bytes frame, ClusterConfig config) throws InvalidProofException {
+        return validate(frame, envelope(frame, MessageType.STABLE), config)
+                .as(Stable.class)
+                .message()
+                .certificate();
+    }
+
+    /** The configuration of the epoch with this code. Handovers from before the trusted one are skipped. */
+    public ClusterConfig follow(ClusterConfig trusted, List<Bytes> handovers, long epoch) throws InvalidProofException {
+        if (Epoch.isBefore(epoch, trusted.epoch().code())) {
+            throw new InvalidProofException(
+                    RejectionReason.WRONG_EPOCH,
+                    "the " + noun + " is of " + Epoch.nameOf(epoch) + ", but the configuration is of the later "
+                            + trusted.epoch() + ": check it with a configuration from that time, or get a new " + noun);
+        }
+        ClusterConfig config = trusted;
+        for (Bytes frame : handovers) {
+            Envelope envelope = envelope(frame, MessageType.HANDOVER);
+            long ended = envelope.membershipEpoch();
+            long current = config.epoch().code();
+            if (Epoch.haveSameNumber(ended, current) && !Epoch.isBefore(ended, current)) {
+                config = next(
+                        config,
+                        validate(frame, envelope, config).as(Handover.class).message());
+            }
+        }
+        if (config.epoch().code() != epoch) {
+            throw new InvalidProofException(
+                    RejectionReason.WRONG_EPOCH,
+                    "the " + noun + " is of " + Epoch.nameOf(epoch) + ", but has no handovers that lead there from "
+                            + trusted.epoch() + ": check it with a later configuration");
+        }
+        return config;
+    }
+
+    private ClusterConfig next(ClusterConfig ended, Handover handover) throws InvalidProofException {
+        StableCertificate end = handover.certificate();
+        try {
+            return ended.followedBy(handover.configuration(), end.sequenceNumber(), end.root());
+        } catch (ConfigException | IllegalArgumentException e) {
+            throw new InvalidProofException(
+                    RejectionReason.MALFORMED,
+                    "this release cannot read the configuration after " + ended.epoch() + ": check the " + noun
+                            + " with the release that the replicas run");
+        }
+    }
+
+    Envelope envelope(Bytes frame, MessageType type) throws InvalidProofException {
+        return Envelope.unverified(frame)
+                .filter(envelope -> envelope.type() == type)
+                .orElseThrow(() -> new InvalidProofException(
+                        RejectionReason.MALFORMED, "the " + noun + " has a malformed " + type));
+    }
+
+    private Verified<? extends Message> validate(Bytes frame, Envelope envelope, ClusterConfig config)
+            throws InvalidProofException {
+        Validation validation = MessageValidator.forProofs(config, new ProofRules(config))
+                .validate(frame, new Peer.OfReplica(new ReplicaId(envelope.sender())));
+        if (validation instanceof Validation.Rejected rejected) {
+            String why =
+                    switch (rejected.reason()) {
+                        case BAD_CERTIFICATE ->
+                            "it needs matching CHECKPOINTs of exactly "
+                                    + config.protocol().quorum(config.n()) + " different replicas";
+                        case BAD_SIGNATURE -> "a signature does not match its replica's key";
+                        default -> rejected.detail();
+                    };
+            String what = envelope.type() == MessageType.STABLE ? "certificate" : "handover";
+            throw new InvalidProofException(
+                    rejected.reason(), "the " + noun + "'s " + what + " is invalid in " + config.epoch() + ": " + why);
+        }
+        return ((Validation.Accepted) validation).message();
+    }
+}
