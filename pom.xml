@@ -398,8 +398,17 @@
       </build>
     </profile>
     <profile>
-      <!-- What public repositories demand beyond sources and documentation: signatures, and where the project lives. -->
+      <!-- Signs all files, and deploys them into target/release: see CONTRIBUTING.md. bft-bom has its own copy of this. -->
       <id>release</id>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+      <distributionManagement>
+        <repository>
+          <id>release-folder</id>
+          <url>file:${maven.multiModuleProjectDirectory}/target/release</url>
+        </repository>
+      </distributionManagement>
       <build>
         <plugins>
           <plugin>

@@ -15,7 +15,6 @@
   <description>The sample: a replicated key-value store, its client and its command line</description>
 
   <properties>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
     <module.name>dev.quorate.sample.kv</module.name>
   </properties>
 

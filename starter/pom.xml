@@ -162,7 +162,7 @@
   </build>
 
   <profiles>
-    <!-- Inside Quorate's repository, the tests run only with -Plong. A copy of this project can delete these two. -->
+    <!-- Inside Quorate's repository, the tests run only with -Plong, and nothing is published. A copy can delete these two. -->
     <profile>
       <id>inside-quorate</id>
       <activation>
@@ -172,6 +172,8 @@
       </activation>
       <properties>
         <skipTests>true</skipTests>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
       </properties>
     </profile>
     <profile>
