@@ -36,6 +36,14 @@ public interface Replica extends AutoCloseable {
     ReplicaStatus status();
 
     /**
+     * The status without waiting for the replica, for probes and metrics. Its positions are at most about a second old, unless its
+     * {@linkplain ReplicaStatus#health health} says that the replica is blocked or has stopped.
+     */
+    default ReplicaStatus recentStatus() {
+        return status();
+    }
+
+    /**
      * Whether it still runs. A replica stops by itself if it finds that its own state is wrong, or if it can no longer
      * store its binding records; the log says why.
      */

@@ -23,6 +23,10 @@ import java.util.Optional;
  *     vouched for a state that differs from the one that a quorum vouches for
  * @param fetchingState whether a state transfer to it is running
  * @param map empty unless its service is a {@link MapService}
+ * @param epoch the {@linkplain Epoch#code code} of the epoch that it is in
+ * @param supported the levels and service versions that its code can run
+ * @param health its own judgement; {@link ClusterHealth} checks it against the other replicas'
+ * @param workingPeers the other replicas that it hears, that vote, and that keep up with it, in the order of their ids
  */
 public record ReplicaStatus(
         ReplicaId replica,
@@ -40,13 +44,69 @@ public record ReplicaStatus(
         Optional<Durability> durability,
         List<ReplicaId> faulty,
         boolean fetchingState,
-        Optional<MapStatistics> map) {
+        Optional<MapStatistics> map,
+        long epoch,
+        SupportedVersions supported,
+        ReplicaHealth health,
+        List<ReplicaId> workingPeers) {
     public ReplicaStatus {
         if (pendingRequests < 0 || connectedClients < 0 || rejectedMessages < 0 || surplusMessages < 0) {
             throw new IllegalArgumentException("a negative count");
         }
         connectedReplicas = List.copyOf(connectedReplicas);
         faulty = List.copyOf(faulty);
+        workingPeers = List.copyOf(workingPeers);
+    }
+
+    /** The status of a replica in the first epoch that does not judge itself. It is ready unless these values contradict that. */
+    public ReplicaStatus(
+            ReplicaId replica,
+            View view,
+            ReplicaId primary,
+            SequenceNumber ordered,
+            SequenceNumber executed,
+            SequenceNumber stable,
+            int pendingRequests,
+            List<ReplicaId> connectedReplicas,
+            int connectedClients,
+            long rejectedMessages,
+            long surplusMessages,
+            Optional<SequenceNumber> rejoining,
+            Optional<Durability> durability,
+            List<ReplicaId> faulty,
+            boolean fetchingState,
+            Optional<MapStatistics> map) {
+        this(
+                replica,
+                view,
+                primary,
+                ordered,
+                executed,
+                stable,
+                pendingRequests,
+                connectedReplicas,
+                connectedClients,
+                rejectedMessages,
+                surplusMessages,
+                rejoining,
+                durability,
+                faulty,
+                fetchingState,
+                map,
+                Epoch.FIRST.code(),
+                SupportedVersions.FIRST,
+                apparentHealth(rejoining, map, stable.isAfter(executed)),
+                connectedReplicas);
+    }
+
+    private static ReplicaHealth apparentHealth(
+            Optional<SequenceNumber> rejoining, Optional<MapStatistics> map, boolean isBehind) {
+        if (rejoining.isPresent()) {
+            return ReplicaHealth.REJOINING;
+        } else if (map.filter(MapStatistics::isDamaged).isPresent()) {
+            return ReplicaHealth.REPAIRING;
+        }
+        return isBehind ? ReplicaHealth.CATCHING_UP : ReplicaHealth.READY;
     }
 
     /** The status of a replica that has no map, and fetches no state. */

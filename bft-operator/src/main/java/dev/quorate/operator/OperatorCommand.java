@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             InitCommand.class,
             StatusCommand.class,
+            MayStopCommand.class,
             MembersCommand.class,
             ClientsCommand.class,
             KeysCommand.class,

@@ -2,15 +2,17 @@ package dev.quorate.operator;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
-import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.StatusProbe;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,16 +25,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description = {
-            "Show where each replica stands, as it says itself.",
+            "Show the health of the cluster, and where each replica stands.",
             "ordered, executed, stable: the highest sequence numbers that have a proposal, were executed, and are part "
                     + "of a stable checkpoint. pending: requests that wait. rejected: messages that should not have "
                     + "come, since its start. surplus: messages that it had already, or had no room for: nothing to "
-                    + "worry about.",
+                    + "worry about. levels, service: the versions that its code can run.",
             "A replica is named as faulty if others have caught it lying within the last hour: it signed contradictions, or"
                     + " vouched for a wrong state or wrong results.",
-            "The exit code is 1 if too few replicas answer and vote for the cluster to go on."
+            "The exit code is 1 if the cluster is unavailable: less than a quorum of its replicas is ready."
         })
 public final class StatusCommand implements Callable<Integer> {
+    private static final Set<ReplicaHealth> PASSING = Set.of(ReplicaHealth.STARTING, ReplicaHealth.CATCHING_UP);
+
     @Spec
     private CommandSpec spec;
 
@@ -47,23 +51,46 @@ public final class StatusCommand implements Callable<Integer> {
             description = "How long to wait for answers (default: ${DEFAULT-VALUE}).")
     private Duration timeout;
 
+    @Option(
+            names = "--healthy",
+            description = "Wait until all replicas are ready and none is faulty, and fail otherwise.")
+    private boolean mustBeHealthy;
+
     @Override
     public Integer call() throws Exception {
         ClusterConfig config = key.config(spec);
         SortedMap<ReplicaId, ReplicaStatus> answers;
         try (BftClient bft = key.connect(config)) {
-            answers = StatusProbe.ask(bft, timeout);
+            answers = ask(bft);
             config = bft.cluster(); // Perhaps it was changed since the file was written.
         }
         PrintWriter out = spec.commandLine().getOut();
-        out.printf("%s, %d replicas, tolerates %d faulty%n", config.protocol().configName(), config.n(), config.f());
+        out.println(StatusTable.heading(config));
         StatusTable.lines(config, answers).forEach(out::println);
-        int needed = QuorumSystem.of(config.protocol(), config.n()).certificate();
+        ClusterHealth health = ClusterHealth.of(config, answers);
         long voting = answers.values().stream()
                 .filter(status -> status.rejoining().isEmpty())
                 .count();
         String votes = voting == answers.size() ? "" : ", " + voting + " of them vote";
-        out.printf("%d of %d replicas answered%s; %d are needed to go on%n", answers.size(), config.n(), votes, needed);
-        return voting >= needed ? 0 : CliException.FAILURE;
+        out.println(answers.size() + " of " + config.n() + " replicas answered" + votes + "; " + health.quorum()
+                + " are needed to go on");
+        out.println(health);
+        return isGoodEnough(health) ? 0 : CliException.FAILURE;
+    }
+
+    /** Replicas that have just started get the rest of the timeout to become ready. */
+    private SortedMap<ReplicaId, ReplicaStatus> ask(BftClient bft) throws InterruptedException {
+        long start = System.nanoTime();
+        SortedMap<ReplicaId, ReplicaStatus> answers = StatusProbe.ask(bft, timeout);
+        Duration left = timeout.minusNanos(System.nanoTime() - start);
+        boolean mayImprove = mustBeHealthy
+                || answers.values().stream().map(ReplicaStatus::health).anyMatch(PASSING::contains);
+        return left.isNegative() || !mayImprove || isGoodEnough(ClusterHealth.of(bft.cluster(), answers))
+                ? answers
+                : StatusProbe.askUntil(bft, left, this::isGoodEnough);
+    }
+
+    private boolean isGoodEnough(ClusterHealth health) {
+        return mustBeHealthy ? health.state() == ClusterHealth.State.HEALTHY : health.isAvailable();
     }
 }

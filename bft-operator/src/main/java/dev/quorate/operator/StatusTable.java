@@ -3,6 +3,8 @@ package dev.quorate.operator;
 import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.operator.cli.DurabilityName;
@@ -27,20 +29,31 @@ final class StatusTable {
             "clients",
             "rejected",
             "surplus",
-            "durability");
+            "durability",
+            "levels",
+            "service",
+            "health");
 
     private StatusTable() {}
+
+    /** One line about the configuration in force. */
+    static String heading(ClusterConfig config) {
+        return config.protocol().configName() + ", " + config.n() + " replicas, tolerates " + config.f() + " faulty; "
+                + config.epoch() + ", level " + config.versions().level() + ", service version "
+                + config.versions().service();
+    }
 
     /** The lines of a table with a row for each replica. */
     static List<String> lines(ClusterConfig config, Map<ReplicaId, ReplicaStatus> answers) {
         List<List<String>> rows = new ArrayList<>();
+        ClusterHealth health = ClusterHealth.of(config, answers);
         rows.add(HEADINGS);
         for (ReplicaInfo replica : config.replicas()) {
             ReplicaStatus status = answers.get(replica.id());
             rows.add(
                     status == null
                             ? List.of(number(config, replica.id()), ChangeText.address(replica), "no answer")
-                            : row(config, replica, status));
+                            : row(config, replica, status, health.health(replica.id())));
         }
         List<String> lines = new ArrayList<>(align(rows));
         answers.values()
@@ -50,6 +63,12 @@ final class StatusTable {
                                 + (from.value() == 0
                                         ? "its wish to rejoin is ordered"
                                         : "the checkpoint at " + from.value() + " is stable"))));
+        for (ReplicaInfo replica : config.replicas()) {
+            ReplicaHealth found = health.health(replica.id());
+            if (!found.isReady() && found != ReplicaHealth.NO_ANSWER && found != ReplicaHealth.REJOINING) {
+                lines.add("replica " + replica.number() + " is not ready: " + found.description());
+            }
+        }
         lines.addAll(accusations(config, answers));
         return lines;
     }
@@ -78,7 +97,8 @@ final class StatusTable {
         return String.valueOf(config.hasReplica(id.value()) ? config.replica(id).number() : id.value());
     }
 
-    private static List<String> row(ClusterConfig config, ReplicaInfo replica, ReplicaStatus status) {
+    private static List<String> row(
+            ClusterConfig config, ReplicaInfo replica, ReplicaStatus status, ReplicaHealth health) {
         String peers = status.connectedReplicas().stream()
                 .map(peer -> number(config, peer))
                 .collect(Collectors.joining(","));
@@ -95,7 +115,14 @@ final class StatusTable {
                 String.valueOf(status.connectedClients()),
                 String.valueOf(status.rejectedMessages()),
                 String.valueOf(status.surplusMessages()),
-                status.durability().map(DurabilityName::nameOf).orElse("no store"));
+                status.durability().map(DurabilityName::nameOf).orElse("no store"),
+                range(status.supported().oldestLevel(), status.supported().newestLevel()),
+                range(status.supported().oldestService(), status.supported().newestService()),
+                health.label());
+    }
+
+    private static String range(int oldest, int newest) {
+        return oldest == newest ? String.valueOf(newest) : oldest + "-" + newest;
     }
 
     private static List<String> align(List<List<String>> rows) {

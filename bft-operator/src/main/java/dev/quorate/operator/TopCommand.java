@@ -1,6 +1,8 @@
 package dev.quorate.operator;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.operator.cli.ClientKey;
@@ -8,6 +10,8 @@ import dev.quorate.operator.cli.StatusProbe;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -44,14 +48,22 @@ public final class TopCommand implements Callable<Integer> {
             for (int look = 0; look < times; look++) {
                 SortedMap<ReplicaId, ReplicaStatus> answers = StatusProbe.ask(client, ROUND);
                 long now = System.nanoTime();
+                ClusterConfig config = client.cluster();
                 long most = answers.values().stream()
-                        .mapToLong(status -> status.executed().value())
-                        .max()
+                        .map(status -> status.executed().value())
+                        .sorted(Comparator.reverseOrder())
+                        .skip(config.f()) // These may be lies.
+                        .findFirst()
                         .orElse(executed);
                 out.print(CLEAR);
-                StatusTable.lines(client.cluster(), answers).forEach(out::println);
+                out.println(StatusTable.heading(config));
+                StatusTable.lines(config, answers).forEach(out::println);
+                out.println(ClusterHealth.of(config, answers));
                 if (executed >= 0) {
-                    out.printf("%n%.0f batches a second%n", (most - executed) * 1e9 / (now - before));
+                    out.printf(
+                            Locale.ROOT,
+                            "%n%.0f batches a second%n",
+                            Math.max(0, most - executed) * 1e9 / (now - before));
                 }
                 out.flush();
                 executed = most;

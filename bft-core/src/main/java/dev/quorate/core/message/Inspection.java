@@ -3,8 +3,18 @@ package dev.quorate.core.message;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 
-/** INSPECTION: one replica's own word on where it stands. A faulty one may say anything. */
-public record Inspection(ReplicaId replica, long nonce, ReplicaStatus status) implements ReplicaMessage {
+/**
+ * INSPECTION: one replica's own word on where it stands. A faulty one may say anything.
+ *
+ * @param figures whether the message carries the whole status. Otherwise it ends with {@link ReplicaStatus#faulty}
+ */
+public record Inspection(ReplicaId replica, long nonce, ReplicaStatus status, boolean figures)
+        implements ReplicaMessage {
+    /** An answer without figures. */
+    public Inspection(ReplicaId replica, long nonce, ReplicaStatus status) {
+        this(replica, nonce, status, false);
+    }
+
     @Override
     public MessageType type() {
         return MessageType.INSPECTION;

@@ -17,6 +17,11 @@ public interface ReplicaProtocol {
     /** Where the replica stands now: for people and tests. */
     ProtocolStatus status();
 
+    /** Whether its state is damaged or wrong, and not yet repaired. */
+    default boolean hasDiverged() {
+        return false;
+    }
+
     /** Whether a restart would execute operations again whose results clients may have got. */
     default boolean hasResultsToReplay() {
         return false;

@@ -165,10 +165,7 @@ final class MessageCodec {
                 case MIN_STATUS -> MinCodec.status(envelope.sender(), Wire.MinStatus.parseFrom(payload), bounds);
                 case FETCH_LOG -> MinCodec.fetchLog(envelope.sender(), Wire.FetchLog.parseFrom(payload));
                 case REJOIN -> rejoin(envelope.sender(), Wire.Rejoin.parseFrom(payload));
-                case INSPECT ->
-                    new Inspect(
-                            new ClientId(envelope.sender()),
-                            Wire.Inspect.parseFrom(payload).getNonce());
+                case INSPECT -> inspect(envelope.sender(), Wire.Inspect.parseFrom(payload));
                 case INSPECTION -> inspection(envelope.sender(), Wire.Inspection.parseFrom(payload));
             };
         } catch (IOException e) {
@@ -331,31 +328,32 @@ final class MessageCodec {
                 new Batch(Optional.empty(), List.of(), ProposedValues.NONE, Bytes.EMPTY, digest(wire.getDigest())));
     }
 
+    private static Inspect inspect(int sender, Wire.Inspect wire) {
+        return new Inspect(new ClientId(sender), wire.getNonce(), wire.getFigures());
+    }
+
     private static Inspection inspection(int sender, Wire.Inspection wire) {
         ReplicaId replica = new ReplicaId(sender);
-        StateFigures state = StateFigures.decode(wire.getStateList());
-        return new Inspection(
+        ReplicaStatus plain = new ReplicaStatus(
                 replica,
-                wire.getNonce(),
-                new ReplicaStatus(
-                        replica,
-                        new View(number(wire.getView())),
-                        new ReplicaId(wire.getPrimary()),
-                        new SequenceNumber(number(wire.getOrdered())),
-                        new SequenceNumber(number(wire.getExecuted())),
-                        new SequenceNumber(number(wire.getStable())),
-                        wire.getPendingRequests(),
-                        replicas(wire.getConnectedReplicasList()),
-                        wire.getConnectedClients(),
-                        wire.getRejectedMessages(),
-                        wire.getSurplusMessages(),
-                        wire.getRejoining() == 0
-                                ? Optional.empty()
-                                : Optional.of(new SequenceNumber(number(wire.getRejoining()) - 1)),
-                        durability(wire.getDurability()),
-                        replicas(wire.getFaultyList()),
-                        state.fetchingState(),
-                        state.map()));
+                new View(number(wire.getView())),
+                new ReplicaId(wire.getPrimary()),
+                new SequenceNumber(number(wire.getOrdered())),
+                new SequenceNumber(number(wire.getExecuted())),
+                new SequenceNumber(number(wire.getStable())),
+                wire.getPendingRequests(),
+                replicas(wire.getConnectedReplicasList()),
+                wire.getConnectedClients(),
+                wire.getRejectedMessages(),
+                wire.getSurplusMessages(),
+                wire.getRejoining() == 0
+                        ? Optional.empty()
+                        : Optional.of(new SequenceNumber(number(wire.getRejoining()) - 1)),
+                durability(wire.getDurability()),
+                replicas(wire.getFaultyList()));
+        return wire.getFiguresCount() == 0
+                ? new Inspection(replica, wire.getNonce(), plain)
+                : new Inspection(replica, wire.getNonce(), StatusFigures.decode(plain, wire.getFiguresList()), true);
     }
 
     private static List<ReplicaId> replicas(List<Integer> ids) {

@@ -360,7 +360,8 @@ public final class MessageValidator {
                 switch (envelope.type()) {
                     case REQUEST, READ -> config.limits().get(Limit.MAX_OPERATION_BYTES);
                     case REPLY, READ_REPLY -> config.limits().get(Limit.MAX_RESULT_BYTES);
-                    case INSPECTION, MIN_NEW_VIEW, MIN_STATUS -> sizes.numbers();
+                    case INSPECTION -> sizes.numbers() + StatusFigures.MAX_BYTES;
+                    case MIN_NEW_VIEW, MIN_STATUS -> sizes.numbers();
                     case WATCH_REPLY -> ChangeHistory.MAX_ANSWER_BYTES;
                     case FETCH_PROOF, WATCH -> 2 * ProofQuery.MAX_BOUND_BYTES;
                     case PROOF_REPLY -> StateProof.MAX_BYTES;

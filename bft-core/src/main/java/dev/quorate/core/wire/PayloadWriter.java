@@ -51,6 +51,7 @@ import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.wire.proto.Wire;
 import dev.quorate.crypto.Digest;
+import java.util.List;
 
 /** Messages to payloads. The sender is not part of a payload: the envelope has it, and the signature covers it. */
 final class PayloadWriter implements MessageVisitor<MessageLite> {
@@ -311,7 +312,10 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
 
     @Override
     public MessageLite visit(Inspect inspect) {
-        return Wire.Inspect.newBuilder().setNonce(inspect.nonce()).build();
+        return Wire.Inspect.newBuilder()
+                .setNonce(inspect.nonce())
+                .setFigures(inspect.figures())
+                .build();
     }
 
     @Override
@@ -327,7 +331,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .setPendingRequests(status.pendingRequests())
                 .setConnectedClients(status.connectedClients())
                 .setRejectedMessages(status.rejectedMessages())
-                .addAllState(StateFigures.encode(status))
+                .addAllFigures(inspection.figures() ? StatusFigures.encode(status) : List.of())
                 .setSurplusMessages(status.surplusMessages())
                 .setRejoining(status.rejoining().map(at -> at.value() + 1).orElse(0L))
                 .setDurability(status.durability().map(PayloadWriter::code).orElse(0));

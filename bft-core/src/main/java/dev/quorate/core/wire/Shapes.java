@@ -39,7 +39,7 @@ final class Shapes {
     private static final WireShape MIN_STATUS = new WireShape(UINT64, BOOL, UINT64, UINT64, PACKED_UINT64);
     private static final WireShape FETCH_LOG = new WireShape(UINT32, UINT64);
     private static final WireShape STATUS = new WireShape(UINT64, BOOL, UINT64, UINT64);
-    private static final WireShape INSPECT = new WireShape(UINT64);
+    private static final WireShape INSPECT = new WireShape(UINT64, BOOL);
     private static final WireShape INSPECTION = new WireShape(
             UINT64,
             UINT64,

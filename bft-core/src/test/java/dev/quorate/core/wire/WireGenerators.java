@@ -5,9 +5,11 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapStatistics;
 import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
@@ -78,7 +80,9 @@ final class WireGenerators {
                 Combinators.combine(
                                 replicas(), views(), Arbitraries.of(true, false), sequenceNumbers(), sequenceNumbers())
                         .as(Status::new);
-            case INSPECT -> Combinators.combine(clients(), Arbitraries.longs()).as(Inspect::new);
+            case INSPECT ->
+                Combinators.combine(clients(), Arbitraries.longs(), Arbitraries.of(true, false))
+                        .as(Inspect::new);
             case INSPECTION -> inspections();
             case REQ_VIEW_CHANGE -> Combinators.combine(replicas(), views()).as(ReqViewChange::new);
             case VIEW_CHANGE ->
@@ -253,7 +257,12 @@ final class WireGenerators {
                                                 clients,
                                                 at[0] / 2,
                                                 at[1] / 2,
-                                                pending % 2 == 0)))));
+                                                pending % 2 == 0)),
+                                at[2],
+                                new SupportedVersions(1, Math.max(1, clients), pending / 2, pending),
+                                ReplicaHealth.ofCode(at[3] % 14),
+                                connected.subList(0, connected.size() / 2)),
+                        true));
     }
 
     private static Arbitrary<RequestId> requestIds() {

@@ -1,6 +1,8 @@
 package dev.quorate.operator.cli;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /** Asks all replicas where they stand, and copes with those that do not answer. */
 public final class StatusProbe {
@@ -20,7 +23,30 @@ public final class StatusProbe {
 
     private static final long PAUSE_MILLIS = 20;
 
+    /** An older answer says too little about a replica's health. */
+    private static final Duration FRESH = Duration.ofSeconds(2);
+
     private StatusProbe() {}
+
+    /**
+     * Asks again and again until the cluster's health is as wanted, or the time is up.
+     *
+     * @return the last answers, all from one epoch
+     */
+    public static SortedMap<ReplicaId, ReplicaStatus> askUntil(
+            BftClient client, Duration timeout, Predicate<ClusterHealth> wanted) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            SortedMap<ReplicaId, ReplicaStatus> answers = ask(client, FRESH);
+            ClusterConfig config = client.cluster();
+            // In another epoch, an id may name another replica.
+            answers.values().removeIf(status -> status.epoch() != config.epoch().code());
+            if (wanted.test(ClusterHealth.of(config, answers)) || System.nanoTime() - deadline >= 0) {
+                return answers;
+            }
+            Thread.sleep(ROUND_MILLIS);
+        }
+    }
 
     /** The latest answers, by replica: returns when all have answered, or else after {@code timeout}. */
     public static SortedMap<ReplicaId, ReplicaStatus> ask(BftClient client, Duration timeout)

@@ -63,7 +63,7 @@ final class Inspections {
 
     /** Signed for the epoch that this client is in now. */
     private Bytes question(long nonce) {
-        return core.sealer().seal(new Inspect(core.id(), nonce)).frame();
+        return core.sealer().seal(new Inspect(core.id(), nonce, true)).frame();
     }
 
     void answered(Inspection inspection) {

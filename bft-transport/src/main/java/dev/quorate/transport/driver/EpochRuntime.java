@@ -51,13 +51,14 @@ final class EpochRuntime {
             WorkerPool workers,
             ServiceThread service,
             ReplicaReports reports,
+            HealthWatch health,
             BiConsumer<String, Throwable> failed) {
         this.lifecycle = lifecycle;
         current = lifecycle.current();
         TimerQueue timers = new TimerQueue();
-        loop = new ReplicaLoop(current.core(), timers, reports.observer());
+        loop = new ReplicaLoop(current.core(), timers, reports.observer(), health);
         results = new ResultFlow(work -> loop.post(work, true));
-        network = new ReplicaNetwork(current, lifecycle.durability(), limits, channels, loop, workers, reports);
+        network = new ReplicaNetwork(current, lifecycle.durability(), limits, channels, loop, workers, reports, health);
         reports.countSignatures(current.core().validator());
         service.dropWaiting();
         applier = new EffectApplier(
@@ -164,6 +165,10 @@ final class EpochRuntime {
     /** Closes the connections that stand now. */
     void closeConnections() {
         network.closeConnections();
+    }
+
+    ReplicaStatus recentStatus() {
+        return network.describe(loop.recentStatus());
     }
 
     ReplicaStatus status() {

@@ -5,6 +5,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.runtime.ControlledReplica;
 import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaCore;
@@ -18,6 +19,7 @@ import dev.quorate.transport.metrics.ReplicaMetrics;
 import dev.quorate.transport.report.ReplicaReports;
 import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +38,7 @@ public final class NettyReplica implements ControlledReplica {
     private static final Logger LOG = LoggerFactory.getLogger(NettyReplica.class);
     private static final long STOP_TIMEOUT_MILLIS = 5000;
     private static final long CHECKPOINT_TIMEOUT_MILLIS = 10_000;
+    private static final Duration HEALTH_LOG_PERIOD = Duration.ofSeconds(1);
 
     private final ReplicaLifecycle lifecycle;
     private final Function<ClusterConfig, TransportLimits> limits;
@@ -43,6 +46,7 @@ public final class NettyReplica implements ControlledReplica {
     private final ReplicaChannels channels;
     private final WorkerPool workers;
     private final ServiceThread service;
+    private final HealthWatch health;
     private final Thread thread;
 
     private volatile EpochRuntime epoch;
@@ -69,6 +73,11 @@ public final class NettyReplica implements ControlledReplica {
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors());
         service = new ServiceThread(
                 name + "-service", core.service(), lifecycle::keep, cause -> fail("the service cannot go on", cause));
+        health = new HealthWatch(
+                lifecycle.current().membership().config(),
+                SupportedVersions.of(setup.service()),
+                this::isRunning,
+                service::busyNanos);
         thread = new Thread(this::run, name);
         thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
     }
@@ -83,6 +92,7 @@ public final class NettyReplica implements ControlledReplica {
             replica.release();
             throw e;
         }
+        replica.channels.every(HEALTH_LOG_PERIOD, () -> replica.health.logChange(replica.id()));
         replica.reports.start();
         replica.service.start();
         replica.thread.start();
@@ -91,7 +101,9 @@ public final class NettyReplica implements ControlledReplica {
 
     private void beginEpoch() throws IOException {
         ClusterConfig config = lifecycle.current().membership().config();
-        epoch = new EpochRuntime(lifecycle, limits.apply(config), channels, workers, service, reports, this::fail);
+        health.judge().enter(config);
+        epoch = new EpochRuntime(
+                lifecycle, limits.apply(config), channels, workers, service, reports, health, this::fail);
         if (stopping) {
             epoch.stop(); // Whoever stopped the replica meanwhile has seen the epoch before.
         }
@@ -184,6 +196,11 @@ public final class NettyReplica implements ControlledReplica {
     @Override
     public ReplicaStatus status() {
         return epoch.status();
+    }
+
+    @Override
+    public ReplicaStatus recentStatus() {
+        return epoch.recentStatus();
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.thread.TimerQueue;
 import dev.quorate.transport.thread.Waiter;
@@ -37,7 +38,8 @@ final class ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
     private static final int URGENT_IN_A_ROUND = 256;
     private static final int NORMAL_IN_A_ROUND = 128;
-    private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long STATUS_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final ReplicaCore core;
     private final ReplicaProtocol protocol;
@@ -50,9 +52,13 @@ final class ReplicaLoop {
 
     private final TimerQueue timers;
     private final ReplicaObserver observer;
+    private final HealthWatch health;
     private final List<Runnable> whenApplied = new ArrayList<>();
     /** Whether the protocol knows what time it is in this round. */
     private boolean clockIsRead;
+
+    private long roundNanos;
+    private long lastStatusNanos = System.nanoTime();
 
     private Outgoing outgoing;
     private EffectApplier applier;
@@ -61,11 +67,12 @@ final class ReplicaLoop {
 
     private volatile ProtocolStatus lastStatus;
 
-    ReplicaLoop(ReplicaCore core, TimerQueue timers, ReplicaObserver observer) {
+    ReplicaLoop(ReplicaCore core, TimerQueue timers, ReplicaObserver observer, HealthWatch health) {
         this.core = core;
         this.protocol = core.protocol();
         this.timers = timers;
         this.observer = observer;
+        this.health = health;
         this.lastStatus = protocol.status();
     }
 
@@ -81,7 +88,12 @@ final class ReplicaLoop {
         waiter.signal();
     }
 
-    /** Where the replica stands, or where it stood when it was asked last, if it does not answer in time. On any thread. */
+    /** Where the replica stood a moment ago, unless its thread is blocked. On any thread. */
+    ProtocolStatus recentStatus() {
+        return lastStatus;
+    }
+
+    /** Where the replica stands, or where it stood last, if it does not answer in time. On any thread. */
     ProtocolStatus status(long timeoutMillis) {
         CompletableFuture<ProtocolStatus> answer = new CompletableFuture<>();
         try {
@@ -121,17 +133,28 @@ final class ReplicaLoop {
 
     private void runRound() {
         clockIsRead = false;
+        roundNanos = System.nanoTime();
         boolean busy = takeWork();
         busy |= fireTimers();
         if (busy) {
             // At the end of each round, even if something came meanwhile: under load it always does.
             handle(new Event.Drained(System.currentTimeMillis()));
             applyEffects();
-        } else {
+        }
+        if (roundNanos - lastStatusNanos > STATUS_PERIOD_NANOS) {
+            updateStatus();
+        }
+        if (!busy) {
             waiter.await(
                     timers.nanosToNext(System.nanoTime(), LONGEST_WAIT_NANOS),
                     () -> stopping || !urgent.isEmpty() || !normal.isEmpty());
         }
+    }
+
+    private void updateStatus() {
+        lastStatusNanos = System.nanoTime();
+        lastStatus = protocol.status();
+        health.update(lastStatus, protocol.hasDiverged(), lastStatusNanos);
     }
 
     private static Bytes newSecret() {
@@ -165,21 +188,28 @@ final class ReplicaLoop {
             if (received.message().message() instanceof Inspect inspect) {
                 answer(inspect, received.source());
             } else {
+                if (received.source().connection().peer() instanceof Peer.OfReplica peer) {
+                    health.judge().heard(peer.id(), received.message().message(), roundNanos);
+                }
                 handle(new Event.Received(received.message()));
             }
             received.source().handled(received.message());
         } else if (work instanceof Work.Happened happened) {
+            if (happened.event() instanceof Event.PeerDisconnected lost) {
+                health.judge().lost(lost.peer(), roundNanos);
+            }
             handle(happened.event());
             whenApplied.add(happened.applied());
         } else if (work instanceof Work.Query query) {
-            lastStatus = protocol.status();
+            updateStatus();
             query.answer().complete(lastStatus);
         }
     }
 
     private void answer(Inspect inspect, InboundQueue source) {
-        lastStatus = protocol.status();
-        Inspection inspection = new Inspection(core.id(), inspect.nonce(), outgoing.describe(lastStatus));
+        updateStatus();
+        Inspection inspection =
+                new Inspection(core.id(), inspect.nonce(), outgoing.describe(lastStatus), inspect.figures());
         outgoing.answer(source.connection(), core.sealer().seal(inspection).frame());
     }
 

@@ -51,6 +51,8 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     private final WorkerPool workers;
     private final Rejections rejections;
     private final ReplicaReports reports;
+    private final HealthWatch health;
+    private final long epoch;
     private final Traffic traffic;
     private final ClientConnections clients;
     private final ClientMemory clientMemory;
@@ -77,7 +79,8 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
             ReplicaChannels channels,
             ReplicaLoop loop,
             WorkerPool workers,
-            ReplicaReports reports) {
+            ReplicaReports reports,
+            HealthWatch health) {
         ClusterConfig config = current.membership().config();
         this.channels = channels;
         this.core = current.core();
@@ -86,6 +89,8 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
         this.loop = loop;
         this.workers = workers;
         this.reports = reports;
+        this.health = health;
+        this.epoch = config.epoch().code();
         this.rejections = reports.rejections();
         this.traffic = reports.traffic();
         this.limits = limits;
@@ -317,6 +322,10 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 durability,
                 reports.liars(),
                 reports.fetchingState(),
-                core.service().maps().statistics());
+                core.service().maps().statistics(),
+                epoch,
+                health.supported(),
+                health.health(),
+                health.workingPeers());
     }
 }

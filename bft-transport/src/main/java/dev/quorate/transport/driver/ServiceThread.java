@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class ServiceThread {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceThread.class);
     private static final long LONGEST_FAREWELL_SECONDS = 10;
+    private static final long IDLE = Long.MIN_VALUE;
 
     /** Keeps the service's states: returns when one is durable. */
     @FunctionalInterface
@@ -64,6 +65,9 @@ final class ServiceThread {
     private Future<?> writing;
 
     private volatile boolean stopped;
+
+    /** When the current step began; {@link #IDLE} if there is none, or if it installs a state, which may take any time. */
+    private volatile long stepBeganNanos = IDLE;
 
     /**
      * @param states keeps the service's states
@@ -185,6 +189,7 @@ final class ServiceThread {
     /** A snapshot of the old state finishes first. */
     private Event install(Effect.InstallState effect) throws Exception {
         awaitSnapshot();
+        stepBeganNanos = IDLE;
         try {
             Event.StateInstalled installed = service.install(effect);
             storeUse.run(() -> states.keep(effect.sequenceNumber(), effect.image()));
@@ -230,7 +235,9 @@ final class ServiceThread {
                 if (step == null) {
                     waiter.await(Long.MAX_VALUE, () -> stopped || !waiting.isEmpty());
                 } else {
+                    stepBeganNanos = System.nanoTime();
                     step.run();
+                    stepBeganNanos = IDLE;
                 }
             }
         } catch (Throwable e) {
@@ -254,6 +261,12 @@ final class ServiceThread {
         if (writer != null) {
             storeUse.interrupt(writer);
         }
+    }
+
+    /** How long the service has been in its current step. On any thread. */
+    long busyNanos() {
+        long began = stepBeganNanos;
+        return began == IDLE ? 0 : System.nanoTime() - began;
     }
 
     boolean isCurrentThread() {

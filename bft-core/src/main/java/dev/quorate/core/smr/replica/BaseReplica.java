@@ -402,6 +402,11 @@ public abstract class BaseReplica implements ReplicaProtocol {
     }
 
     @Override
+    public final boolean hasDiverged() {
+        return parts.mode() == Mode.DIVERGED;
+    }
+
+    @Override
     public final boolean hasResultsToReplay() {
         return parts.replayCheck.hasResultsAfter(parts.checkpoints.states().stored());
     }

@@ -1,0 +1,180 @@
+package dev.quorate.core.health;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MinStatus;
+import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Status;
+import dev.quorate.core.smr.ProtocolStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Judges a replica from its progress and from the STATUS messages that its peers send anyway. It outlives epochs, so that the end
+ * of one does not look like the loss of all peers. Times are in nanoseconds from any origin. Not thread-safe.
+ */
+public final class HealthJudge {
+    private static final long SECOND = 1_000_000_000;
+    private static final int INTERVALS_OF_GRACE = 5;
+    private static final int GRACE_PERIODS_UNTIL_HUNG = 12;
+
+    /** Peers enter an epoch at slightly different times, and may reconnect then. */
+    private static final long TIME_TO_RECONNECT = SECOND;
+
+    /** A peer that has reported its position, and has been heard ever since. */
+    private static final class Peer {
+        private final Pace pace = new Pace();
+        private long executed;
+        private long heardUntil;
+    }
+
+    /**
+     * The result of a judgement.
+     *
+     * @param workingPeers see {@link dev.quorate.core.ReplicaStatus#workingPeers}
+     * @param since when {@code health} began
+     * @param at when it was made
+     * @param grace the grace period
+     */
+    public record Verdict(ReplicaHealth health, List<ReplicaId> workingPeers, long since, long at, long grace) {
+        /**
+         * The health at a later time. A thread that is blocked cannot say so itself.
+         *
+         * @param serviceBusy how long the service has been in its current step
+         */
+        public ReplicaHealth healthAt(long now, long serviceBusy) {
+            // A service that is slow on all replicas, as in a migration, must not have them all restarted.
+            long behindAlone = health == ReplicaHealth.CATCHING_UP ? Math.min(serviceBusy, now - since) : 0;
+            if (Math.max(now - at, behindAlone) > GRACE_PERIODS_UNTIL_HUNG * grace) {
+                return ReplicaHealth.HUNG;
+            }
+            return isStale(now) || serviceBusy > grace ? ReplicaHealth.BLOCKED : health;
+        }
+
+        /** Whether the replica's thread should have made another verdict by now. */
+        public boolean isStale(long now) {
+            return now - at > grace;
+        }
+    }
+
+    /** By the replicas' numbers, which stay the same across epochs. */
+    private final Map<Integer, Peer> peers = new TreeMap<>();
+    /** Until when a replica counts as rejoining, by its number. It repeats its REJOIN in each status interval. */
+    private final Map<Integer, Long> rejoiningUntil = new TreeMap<>();
+
+    private ClusterConfig config;
+    private long grace;
+    private Pace pace = new Pace();
+    private long executed;
+    private long progressAt;
+    private ReplicaHealth health = ReplicaHealth.STARTING;
+    private long healthSince;
+
+    public HealthJudge(ClusterConfig config, long now) {
+        enter(config);
+        progressAt = now;
+        healthSince = now;
+    }
+
+    /** An epoch begins. Peers that do not follow into it are forgotten after the grace period. */
+    public void enter(ClusterConfig next) {
+        config = next;
+        grace = INTERVALS_OF_GRACE
+                * Math.max(
+                        SECOND, next.limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos());
+        peers.keySet().removeIf(number -> next.replicaNumbered(number).isEmpty());
+        rejoiningUntil.clear();
+    }
+
+    /** A valid message of this epoch came over the connection to {@code from}. */
+    public void heard(ReplicaId from, Message message, long now) {
+        int number = config.replica(from).number();
+        if (message instanceof Status status && status.replica().equals(from)) {
+            reported(number, status.executed().value(), now);
+        } else if (message instanceof MinStatus status && status.replica().equals(from)) {
+            reported(number, status.executed().value(), now);
+        } else if (message instanceof Rejoin rejoin && rejoin.replica().equals(from)) {
+            rejoiningUntil.put(number, now + grace);
+        }
+        Peer peer = peers.get(number);
+        if (peer != null) {
+            peer.heardUntil = now + grace; // Any message counts, because a full queue drops STATUS messages.
+        }
+    }
+
+    private void reported(int number, long position, long now) {
+        Peer peer = peers.computeIfAbsent(number, absent -> new Peer());
+        peer.executed = position;
+        peer.pace.update(position, executed, now, grace);
+    }
+
+    /** The connection to a peer is lost. */
+    public void lost(ReplicaId id, long now) {
+        Peer peer = peers.get(config.replica(id).number());
+        if (peer != null && peer.heardUntil - now > TIME_TO_RECONNECT) {
+            peer.heardUntil = now + TIME_TO_RECONNECT;
+        }
+    }
+
+    /** Judges the replica. Call it several times a second. */
+    public Verdict judge(ProtocolStatus status, boolean hasDiverged, long now) {
+        peers.values().removeIf(peer -> now - peer.heardUntil > 0);
+        rejoiningUntil.values().removeIf(until -> now - until > 0);
+        if (status.executed().value() > executed || status.pendingRequests() == 0) {
+            progressAt = now;
+        }
+        // An epoch begins by installing its state, and the position is lower until that is done.
+        executed = Math.max(executed, status.executed().value());
+        ReplicaHealth found = find(status, hasDiverged, now);
+        if (found != health) {
+            health = found;
+            healthSince = now;
+        }
+        return new Verdict(health, workingPeers(), healthSince, now, grace);
+    }
+
+    private ReplicaHealth find(ProtocolStatus status, boolean hasDiverged, long now) {
+        List<Long> reports = peers.entrySet().stream()
+                .filter(peer -> !rejoiningUntil.containsKey(peer.getKey()))
+                .map(peer -> peer.getValue().executed)
+                .sorted(Comparator.reverseOrder())
+                .toList();
+        if (status.rejoining().isPresent()) {
+            return notReady(ReplicaHealth.REJOINING);
+        } else if (hasDiverged) {
+            return notReady(ReplicaHealth.REPAIRING);
+        } else if (reports.size() + 1 < config.protocol().quorum(config.n())) {
+            boolean isStarting = health == ReplicaHealth.STARTING && now - healthSince <= grace;
+            return notReady(isStarting ? ReplicaHealth.STARTING : ReplicaHealth.NO_QUORUM);
+        }
+        // One of f+1 reports is true. If there are fewer, the quorum needs all their senders anyway.
+        long reported = reports.isEmpty() ? 0 : reports.get(Math.min(config.f(), reports.size() - 1));
+        pace.update(
+                status.executed().value(), Math.max(reported, status.stable().value()), now, grace);
+        if (!pace.keepsUp()) {
+            return ReplicaHealth.CATCHING_UP;
+        }
+        return now - progressAt > grace ? ReplicaHealth.STALLED : ReplicaHealth.READY;
+    }
+
+    /** The replica has to catch up again before it is ready. */
+    private ReplicaHealth notReady(ReplicaHealth reason) {
+        pace = new Pace();
+        return reason;
+    }
+
+    private List<ReplicaId> workingPeers() {
+        return config.replicas().stream()
+                .filter(replica -> {
+                    Peer peer = peers.get(replica.number());
+                    return peer != null && peer.pace.keepsUp() && !rejoiningUntil.containsKey(replica.number());
+                })
+                .map(ClusterConfig.ReplicaInfo::id)
+                .toList();
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quorate.transport.driver;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SupportedVersions;
+import dev.quorate.core.health.HealthJudge;
+import dev.quorate.core.health.HealthJudge.Verdict;
+import dev.quorate.core.smr.ProtocolStatus;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A replica's health, for as long as the replica lives. The replica thread feeds the judge. Any other thread reads the last verdict
+ * without waiting, and so also notices when no new one comes.
+ */
+final class HealthWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
+
+    private final HealthJudge judge;
+    private final SupportedVersions supported;
+    private final BooleanSupplier isRunning;
+    private final LongSupplier serviceBusyNanos;
+
+    /** Null while the replica recovers, which may take any time. */
+    private volatile Verdict verdict;
+
+    // Guarded by this.
+    private ReplicaHealth logged = ReplicaHealth.STARTING;
+    private boolean hasBeenReady;
+
+    /** @param serviceBusyNanos how long the service has been in its current step */
+    HealthWatch(
+            ClusterConfig first,
+            SupportedVersions supported,
+            BooleanSupplier isRunning,
+            LongSupplier serviceBusyNanos) {
+        this.judge = new HealthJudge(first, System.nanoTime());
+        this.supported = supported;
+        this.isRunning = isRunning;
+        this.serviceBusyNanos = serviceBusyNanos;
+    }
+
+    /** For the replica thread. */
+    HealthJudge judge() {
+        return judge;
+    }
+
+    /** Makes a new verdict. On the replica thread. */
+    void update(ProtocolStatus status, boolean hasDiverged, long now) {
+        verdict = judge.judge(status, hasDiverged, now);
+    }
+
+    SupportedVersions supported() {
+        return supported;
+    }
+
+    ReplicaHealth health() {
+        Verdict last = verdict;
+        if (!isRunning.getAsBoolean()) {
+            return ReplicaHealth.STOPPED;
+        }
+        return last == null ? ReplicaHealth.STARTING : last.healthAt(System.nanoTime(), serviceBusyNanos.getAsLong());
+    }
+
+    /** None if the replica thread no longer hears them. */
+    List<ReplicaId> workingPeers() {
+        Verdict last = verdict;
+        return last == null || last.isStale(System.nanoTime()) || !isRunning.getAsBoolean()
+                ? List.of()
+                : last.workingPeers();
+    }
+
+    /** Logs a change of health. Not on the replica thread, which may be the one that is blocked. */
+    synchronized void logChange(ReplicaId self) {
+        ReplicaHealth health = health();
+        if (health == logged || health == ReplicaHealth.STOPPED) {
+            return;
+        }
+        logged = health;
+        if (health.isReady()) {
+            hasBeenReady = true;
+            LOG.info("{} is ready", self);
+        } else if (health == ReplicaHealth.BLOCKED || health == ReplicaHealth.HUNG) {
+            LOG.warn("{} is not ready ({}): {}", self, health.label(), blockage());
+        } else if (hasBeenReady) {
+            LOG.warn("{} is not ready ({}): {}", self, health.label(), health.description());
+        } else {
+            LOG.info("{} is not ready yet ({}): {}", self, health.label(), health.description());
+        }
+    }
+
+    private String blockage() {
+        long now = System.nanoTime();
+        Verdict last = verdict;
+        return last.isStale(now)
+                ? "its thread has not responded for " + TimeUnit.NANOSECONDS.toSeconds(now - last.at())
+                        + " s. Check this machine's disk, and its USIG if it has one"
+                : "its service has been in one step for " + TimeUnit.NANOSECONDS.toSeconds(serviceBusyNanos.getAsLong())
+                        + " s. Check this machine's disk, and take a thread dump to see what the service waits for";
+    }
+}

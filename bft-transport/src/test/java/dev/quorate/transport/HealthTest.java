@@ -1,0 +1,152 @@
+package dev.quorate.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.SupportedVersions;
+import dev.quorate.core.Versions;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.Patience;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The health of real replicas. The rules themselves are tested in the core. */
+class HealthTest {
+    @AutoClose
+    private TestCluster cluster;
+
+    /** Executes nothing before {@code gate} is complete. */
+    private record Gated(CompletableFuture<Void> gate) implements ReplicatedService {
+        Gated() {
+            this(CompletableFuture.completedFuture(null));
+        }
+
+        @Override
+        public byte[] execute(Operation operation) {
+            gate.join();
+            return new byte[0];
+        }
+
+        @Override
+        public int newestServiceVersion() {
+            return 3;
+        }
+
+        @Override
+        public int oldestServiceVersion() {
+            return 0;
+        }
+
+        @Override
+        public void snapshot(SnapshotWriter out) {}
+
+        @Override
+        public void restore(SnapshotReader in) {}
+    }
+
+    private ClusterHealth health() {
+        return ClusterHealth.of(
+                cluster.config(),
+                cluster.replicas().stream().collect(Collectors.toMap(Replica::id, Replica::recentStatus)));
+    }
+
+    private void awaitHealthy() {
+        cluster.await("all are ready", () -> health().state() == ClusterHealth.State.HEALTHY);
+    }
+
+    private void await(int number, ReplicaHealth health) {
+        cluster.await(
+                health.label(), () -> cluster.replica(number).recentStatus().health() == health);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aReplicaIsReadyWhileItHearsAQuorum(Protocol protocol) {
+        cluster = TestCluster.of(Gated::new).protocol(protocol).open();
+        awaitHealthy();
+        ReplicaStatus status = Patience.inspect(cluster.client(0), 1);
+        assertThat(status.supported())
+                .isEqualTo(new SupportedVersions(Versions.oldestLevel(), Versions.newestLevel(), 0, 3));
+        cluster.await(
+                "replica 1 is not needed",
+                () -> ClusterHealth.mayStop(cluster.config(), Patience.inspect(cluster.client(0), 1)));
+
+        cluster.isolate(1);
+        await(1, ReplicaHealth.NO_QUORUM);
+        assertThat(health().mayStop(new ReplicaId(0))).isFalse();
+        cluster.reconnect(1);
+        awaitHealthy();
+
+        Replica stopped = cluster.replica(1);
+        cluster.kill(1);
+        assertThat(stopped.recentStatus().health()).isEqualTo(ReplicaHealth.STOPPED);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void healthDoesNotFlapUnderLoadOrWhenEpochsChange(Protocol protocol) {
+        cluster = TestCluster.of(Gated::new).protocol(protocol).open();
+        awaitHealthy();
+        BftClient client = cluster.client(0);
+        CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> {
+            for (int depth = 2; depth < 8; depth++) {
+                int next = depth;
+                cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, next));
+            }
+        });
+        Set<ClusterHealth.State> seen = EnumSet.noneOf(ClusterHealth.State.class);
+        while (!changes.isDone()) {
+            CompletableFuture<byte[]> request = client.invoke(new byte[1]);
+            do {
+                seen.add(health().state());
+                Thread.yield();
+            } while (!request.isDone());
+        }
+        changes.join();
+        assertThat(seen).containsExactly(ClusterHealth.State.HEALTHY);
+        cluster.await("the last epoch", () -> cluster.replica(0).recentStatus().epoch() == 6);
+    }
+
+    @Tag("long")
+    @Test
+    void aBlockedServiceShowsAtItsReplicaAndAtThePeers() {
+        cluster = TestCluster.of(Gated::new).manualStart().open();
+        Gated blocked = new Gated(new CompletableFuture<>());
+        cluster.start(3, blocked);
+        for (int number = 0; number < 3; number++) {
+            cluster.start(number);
+        }
+        awaitHealthy();
+        try {
+            cluster.client(0).invoke(new byte[1]).join();
+            await(3, ReplicaHealth.BLOCKED);
+            cluster.await(
+                    "replica 0 is needed",
+                    () -> !ClusterHealth.mayStop(
+                            cluster.config(), cluster.replica(0).recentStatus()));
+            assertThat(health().state()).isEqualTo(ClusterHealth.State.DEGRADED);
+        } finally {
+            blocked.gate().complete(null);
+        }
+        awaitHealthy();
+    }
+}
