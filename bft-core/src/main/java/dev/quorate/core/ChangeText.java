@@ -89,7 +89,7 @@ public final class ChangeText {
 
     /** Where a replica listens, as people write it. */
     public static String address(ReplicaInfo replica) {
-        return replica.host() + ":" + replica.port();
+        return Address.of(replica).toString();
     }
 
     /** Who has to sign a change. */

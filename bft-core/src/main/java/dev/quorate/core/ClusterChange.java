@@ -321,14 +321,13 @@ public final class ClusterChange {
         }
         for (ReplicaInfo other : listening) {
             if (other.number() != replica.number() && haveOneAddress(other, replica)) {
-                throw new IllegalArgumentException("replica " + replica.number() + " cannot listen at " + replica.host()
-                        + ":" + replica.port() + ": that is the address of replica " + other.number());
+                throw new IllegalArgumentException("replica " + replica.number() + " cannot listen at " + Address.of(replica) + ": that is the address of replica " + other.number());
             }
         }
     }
 
     private static boolean haveOneAddress(ReplicaInfo one, ReplicaInfo other) {
-        return one.port() == other.port() && one.host().equalsIgnoreCase(other.host());
+        return Address.of(one).isSameAs(Address.of(other));
     }
 
     private UsigConfig usigs(List<ReplicaInfo> members) {

@@ -203,29 +203,11 @@ final class ClusterConfigYaml {
             int id = integer(replica, "id", what);
             String address = string(replica, "address", what);
             PublicKey key = new PublicKey(scheme, hex(replica, "key", what));
-            int colon = address.lastIndexOf(':');
-            String host = host(address.substring(0, Math.max(colon, 0)), address, what);
-            int port = port(address.substring(colon + 1), what);
+            Address parsed = checked(what, () -> Address.parse(address));
             int number = replica.containsKey("number") ? integer(replica, "number", what) : id;
-            replicas.add(checked(what, () -> new ReplicaInfo(new ReplicaId(id), host, port, key, number)));
+            replicas.add(checked(what, () -> new ReplicaInfo(new ReplicaId(id), parsed.host(), parsed.port(), key, number)));
         }
         return replicas;
-    }
-
-    private String host(String text, String address, String what) {
-        boolean bracketed = text.startsWith("[") && text.endsWith("]");
-        if (text.isEmpty() || (!bracketed && text.contains(":"))) {
-            throw error(what + ": address has to be host:port, or [host]:port for IPv6, not '" + address + "'");
-        }
-        return bracketed ? text.substring(1, text.length() - 1) : text;
-    }
-
-    private int port(String text, String what) {
-        try {
-            return Integer.parseInt(text);
-        } catch (NumberFormatException e) {
-            throw new ConfigException(where + ": " + what + ": address: '" + text + "' is not a port", e);
-        }
     }
 
     private List<ClientInfo> clients(Map<?, ?> root, String scheme) {
@@ -352,13 +334,10 @@ final class ClusterConfigYaml {
                 .append(config.f())
                 .append(" faulty among these. Replicas and clients connect to the same address.\nreplicas:\n");
         for (ReplicaInfo replica : config.replicas()) {
-            String host = replica.host().contains(":") ? "[" + replica.host() + "]" : replica.host();
             out.append("  - id: ")
                     .append(replica.id().value())
                     .append("\n    address: \"")
-                    .append(host)
-                    .append(':')
-                    .append(replica.port())
+                    .append(Address.of(replica))
                     .append("\"\n    key: \"")
                     .append(replica.key().encoded().toHex())
                     .append("\"\n")

@@ -1,5 +1,12 @@
 package dev.quorate.core;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.Comparator;
+import java.util.Set;
+import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.storage.FileStore;
@@ -31,9 +38,9 @@ import java.util.function.Consumer;
  * BftClient client = folder.connect(0);
  * }</pre>
  *
- * <p>{@link #create} and {@code kv init} create a folder with all members' keys. Each machine then gets
- * {@code cluster.yaml} and, for replica N, {@code replica-N.key}, {@code replica-N.new} and {@code usig-N} if it is
- * there; for client N, {@code client-N.key}.
+ * <p>A {@link Party} has a folder with its own keys only. For trying things out, {@link #create} and {@code kv init} create
+ * one with all members' keys. Each machine then gets {@code cluster.yaml} and, for replica N, {@code replica-N.key}, {@code
+ * replica-N.new} and {@code usig-N} if it is there; for client N, {@code client-N.key}.
  *
  * <p>If the running cluster is changed, its replicas keep their folders up to date. N stays the same: it is a replica's {@linkplain
  * ReplicaInfo#number number}, not its id.
@@ -102,6 +109,19 @@ public record ClusterFolder(Path path) {
                 config.withAdministrators(new Administrators(threshold, made)).toYaml());
     }
 
+    /**
+     * Sets the versions of a cluster, before it is started for the first time. If the level allows it, client 0 may back
+     * up. {@link #create} alone makes a cluster at {@link Versions#FIRST}.
+     */
+    public void setVersions(Versions versions) throws IOException {
+        ClusterConfig config = config();
+        List<ClientInfo> clients = config.clients().stream()
+                .map(client -> new ClientInfo(client.id(), client.key(), client.id().value() == 0 && Founding.hasBackups(versions)))
+                .toList();
+        ClusterConfig next = new ClusterConfig(config.clusterId(), config.protocol(), config.signatureScheme(), config.replicas(), clients, config.limits(), config.fastReads(), config.usig(), config.administrators(), config.epoch(), versions);
+        Files.writeString(configFile(), next.toYaml());
+    }
+
     /** The first file for an administrator's key that is not there yet. */
     public Path newAdministratorKey() throws IOException {
         int number = 0;
@@ -158,12 +178,11 @@ public record ClusterFolder(Path path) {
     }
 
     private static ReplicaInfo replica(ReplicaId id, String address, PublicKey key) {
-        int colon = address.lastIndexOf(':');
         try {
-            return new ReplicaInfo(
-                    id, address.substring(0, Math.max(0, colon)), Integer.parseInt(address.substring(colon + 1)), key);
+            Address parsed = Address.parse(address);
+            return new ReplicaInfo(id, parsed.host(), parsed.port(), key);
         } catch (IllegalArgumentException e) {
-            throw new ConfigException("'" + address + "' has to be a host and a port, such as 10.0.0.7:17000", e);
+            throw new ConfigException("'" + address + "' has to be a host and a port, such as 10.0.0.7:17000 or [fd00::7]:17000", e);
         }
     }
 
@@ -242,6 +261,58 @@ public record ClusterFolder(Path path) {
         return ClusterConfig.load(configFile());
     }
 
+    /**
+     * The number of the only replica whose key is in this folder.
+     *
+     * @throws ConfigException if there is none, or there are several
+     */
+    public int ownReplica() throws IOException {
+        List<Integer> numbers = numbersOfKeys(Role.REPLICA);
+        if (numbers.size() > 1) {
+            throw new ConfigException(path + " has the keys of the replicas " + numbers + "; choose one by its number");
+        }
+        return first(numbers, Role.REPLICA);
+    }
+
+    /**
+     * The number of the first client whose key is in this folder. Clients that were revoked come last.
+     *
+     * @throws ConfigException if there is none
+     */
+    public int ownClient(ClusterConfig cluster) throws IOException {
+        List<Integer> numbers = new ArrayList<>(numbersOfKeys(Role.CLIENT));
+        Set<Integer> admitted = cluster.clients().stream().map(client -> client.id().value()).collect(Collectors.toSet());
+        numbers.sort(Comparator.comparing(number -> !admitted.contains(number)));
+        return first(numbers, Role.CLIENT);
+    }
+
+    private int first(List<Integer> numbers, Role role) throws IOException {
+        if (numbers.isEmpty()) {
+            requireJoined();
+            throw new ConfigException("there is no key file " + role + "-N.key in " + path);
+        }
+        return numbers.get(0);
+    }
+
+    private void requireJoined() throws IOException {
+        if (new Party(path).isWaiting()) {
+            throw new ConfigException(path + " has not joined the cluster yet: confirm the fingerprint with the other"
+                    + " parties, and give it to 'join --fingerprint'");
+        }
+    }
+
+    /** The N of each file {@code ROLE-N.key} in this folder, in ascending order. */
+    public List<Integer> numbersOfKeys(Role role) throws IOException {
+        Pattern name = Pattern.compile(role + "-(0|[1-9][0-9]{0,8})\\.key");
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> name.matcher(file.getFileName().toString()))
+                    .filter(Matcher::matches)
+                    .map(match -> Integer.valueOf(match.group(1)))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** The key of a replica. Throws a {@link ConfigException} if the file holds the key of another one. */
     public Identity replicaIdentity(ClusterConfig cluster, int id) throws IOException {
         return identity(cluster, replicaKey(id), replica(cluster, id).key());
@@ -275,6 +346,7 @@ public record ClusterFolder(Path path) {
                 return identity;
             }
         }
+        requireJoined();
         Identity.load(file); // Says so if it is missing.
         throw new ConfigException(file + " does not belong to the key that " + configFile() + " has for it");
     }
@@ -311,6 +383,7 @@ public record ClusterFolder(Path path) {
         SignatureScheme scheme = SignatureScheme.named(signatures);
         PrivateKey key = scheme.generate(new SecureRandom());
         KeyFiles.write(file, key);
+        PrivateFiles.giveToFolderOwner(file);
         return publicKey(scheme, key);
     }
 
@@ -325,7 +398,7 @@ public record ClusterFolder(Path path) {
 
     /** Marks a replica that is about to be added as never started. */
     public void neverStarted(int id) throws IOException {
-        Files.writeString(firstStart(id), FIRST_START);
+        PrivateFiles.giveToFolderOwner(Files.writeString(firstStart(id), FIRST_START));
     }
 
     /** The keys in this folder that may sign changes of a configuration. */
@@ -354,7 +427,7 @@ public record ClusterFolder(Path path) {
     }
 
     public Path replicaKey(int id) {
-        return path.resolve("replica-" + id + ".key");
+        return key(Role.REPLICA, id);
     }
 
     /** A marker file that exists until the replica's first start. */
@@ -373,10 +446,14 @@ public record ClusterFolder(Path path) {
     }
 
     public Path administratorKey(int id) {
-        return path.resolve("admin-" + id + ".key");
+        return key(Role.ADMIN, id);
     }
 
     public Path clientKey(int id) {
-        return path.resolve("client-" + id + ".key");
+        return key(Role.CLIENT, id);
+    }
+
+    Path key(Role role, int number) {
+        return path.resolve(role + "-" + number + ".key");
     }
 }

@@ -102,7 +102,7 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
                         folder.config().epoch().code(), inForce.epoch().code())) {
             Path written = folder.path().resolve("cluster.yaml." + writer);
             try {
-                Files.writeString(written, yaml);
+                PrivateFiles.giveToFolderOwner(Files.writeString(written, yaml));
                 Files.move(written, folder.configFile(), StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(written);

@@ -1,5 +1,10 @@
 package dev.quorate.crypto;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.util.stream.Stream;
+import java.util.Comparator;
+import java.util.Map;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,6 +21,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 
 /** Files and directories that survive a loss of power, and that only their owner may read. */
 public final class PrivateFiles {
+    private static final Integer ROOT = 0;
+
     private PrivateFiles() {}
 
     /**
@@ -86,6 +93,30 @@ public final class PrivateFiles {
                             + "). If that happens every time,"
                             + " its file system cannot do it, and is unfit: use one like ext4 or XFS",
                     e);
+        }
+    }
+
+    /**
+     * Gives a file or a directory that root has made, with its contents, to the owner of the folder that it is in. The
+     * program that runs there could not read it otherwise. Does nothing for other users' files, or if there is no such file.
+     */
+    public static void giveToFolderOwner(Path made) throws IOException {
+        if (!hasPermissions(made) || !exists(made)) {
+            return;
+        }
+        Map<String, Object> folder = Files.readAttributes(made.toAbsolutePath().getParent(), "unix:uid,gid");
+        if (folder.get("uid").equals(ROOT)) {
+            return;
+        }
+        try (Stream<Path> all = Files.walk(made)) {
+            // Contents first, and no links: the folder's owner must not be able to swap in another of root's files.
+            for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+                Map<String, Object> own = Files.readAttributes(each, "unix:uid,nlink,isDirectory", NOFOLLOW_LINKS);
+                if (own.get("uid").equals(ROOT) && (own.get("nlink").equals(1) || own.get("isDirectory").equals(true))) {
+                    Files.setAttribute(each, "unix:gid", folder.get("gid"), NOFOLLOW_LINKS);
+                    Files.setAttribute(each, "unix:uid", folder.get("uid"), NOFOLLOW_LINKS);
+                }
+            }
         }
     }
 

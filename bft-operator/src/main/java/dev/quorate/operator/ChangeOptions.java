@@ -159,7 +159,7 @@ class ChangeOptions {
         outlook.warnOfAbsent(spec.commandLine().getOut(), draft.answers());
         outlook.requireTolerance(draft.answers(), isForced());
         if (!isForced()) {
-            outlook.requireNextKeys(folder(), key.client());
+            outlook.requireNextKeys(folder(), key.client(draft.inForce()));
         }
         outlook.awaitQuorum(
                 client, draft.answers(), isForced() ? List.of() : outlook.atRisk(folder()), draft.waiting());

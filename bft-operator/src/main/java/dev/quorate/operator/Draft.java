@@ -1,5 +1,6 @@
 package dev.quorate.operator;
 
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -45,6 +46,7 @@ record Draft(
         }
         PublicKey key = ClusterFolder.newKey(file, inForce.signatureScheme());
         made.add(file);
+        PrivateFiles.sync(file); // The cluster is about to depend on it.
         return key;
     }
 

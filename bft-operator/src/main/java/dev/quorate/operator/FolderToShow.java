@@ -22,7 +22,7 @@ final class FolderToShow {
             index = "0",
             arity = "0..1",
             paramLabel = "DIR",
-            description = "The folder that '${ROOT-COMMAND-NAME} init' made.")
+            description = "The folder with cluster.yaml and your keys.")
     private Path path;
 
     ClusterConfig inForce(CommandSpec spec) throws IOException, InterruptedException {

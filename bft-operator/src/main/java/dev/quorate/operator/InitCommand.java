@@ -1,5 +1,6 @@
 package dev.quorate.operator;
 
+import dev.quorate.core.Versions;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
 /**
  * {@code init}: keys and a configuration for a new cluster. A program whose service has something to add to them extends this.
  */
-@Command(name = "init", description = "Make the keys and the configuration of a new cluster on this machine.")
+@Command(name = "init", description = {"Make the keys and the configuration of a new cluster on this machine, to try things out.", "Parties that keep their keys to themselves use 'card' and 'found' instead."})
 public class InitCommand implements Callable<Integer> {
     private static final int MAX_CLIENT_KEYS = 10_000;
     private static final int MAX_ADMINISTRATORS = 100;
@@ -75,12 +76,8 @@ public class InitCommand implements Callable<Integer> {
             description = "Replica N listens on port P+N (default: ${DEFAULT-VALUE}).")
     private int basePort;
 
-    @Option(
-            names = "--fast-reads",
-            description =
-                    "Answer reads without ordering them; everything else then waits for more replies (PBFT: 2f+1, not"
-                            + " f+1).")
-    private boolean fastReads;
+    @Mixin
+    private NewClusterOptions options;
 
     @Option(names = "--signatures", paramLabel = "NAME", description = SignaturesName.DESCRIPTION)
     private String signatures = SignatureScheme.DEFAULT;
@@ -113,15 +110,17 @@ public class InitCommand implements Callable<Integer> {
         if (administrators > 0) {
             requireRange("--threshold", threshold, 1, administrators);
         }
+        Versions versions = options.versions();
         requireEmpty();
         Optional<UsigChoice> choice = usigs.choice(protocol);
         List<String> addresses = IntStream.range(basePort, basePort + replicas)
                 .mapToObj(port -> HOST + ":" + port)
                 .toList();
         Choices choices = UsigChoice.choices(protocol, choice)
-                .withFastReads(fastReads)
+                .withFastReads(options.fastReads())
                 .withSignatures(SignaturesName.require(signatures));
         ClusterFolder folder = ClusterFolder.create(path, choices, addresses, clients);
+        folder.setVersions(versions);
         Map<String, String> ownFiles = makeOwnFiles(path);
         if (administrators > 0) {
             folder.addAdministrators(administrators, threshold);
@@ -148,7 +147,7 @@ public class InitCommand implements Callable<Integer> {
     }
 
     /** Throws if the value of an option is out of its range. */
-    protected static void requireRange(String option, int value, int min, int max) {
+    public static void requireRange(String option, int value, int min, int max) {
         if (value < min || value > max) {
             throw CliException.mistake(option + " is " + value + ", but has to be from " + min + " to " + max);
         }
@@ -190,10 +189,7 @@ public class InitCommand implements Callable<Integer> {
                     administrators - 1);
         }
         out.printf("Each replica keeps what it must not forget in store-N, which its first start makes.%n");
-        if (config.usig().filter(made -> UsigChoice.isSoftware(made.provider())).isPresent()) {
-            out.printf("The trusted counters are software: they guard against crashes, not against a replica that"
-                    + " lies.%n");
-        }
+        config.usig().flatMap(made -> UsigChoice.warning(made.provider())).ifPresent(out::println);
         out.println();
         Program program = Program.of(spec);
         if (program.startCommand(path, 0).isPresent()) {
@@ -203,6 +199,11 @@ public class InitCommand implements Callable<Integer> {
             }
         }
         explainUse(out, path);
+        warnIfNoFaultIsTolerated(spec, config);
+    }
+
+    static void warnIfNoFaultIsTolerated(CommandSpec spec, ClusterConfig config) {
+        Protocol protocol = config.protocol();
         if (config.f() == 0) {
             spec.commandLine()
                     .getErr()

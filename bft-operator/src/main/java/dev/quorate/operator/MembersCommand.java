@@ -1,5 +1,6 @@
 package dev.quorate.operator;
 
+import dev.quorate.core.Address;
 import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
@@ -143,8 +144,8 @@ public final class MembersCommand implements Callable<Integer> {
         @Parameters(
                 index = "1",
                 paramLabel = "ADDRESS",
-                converter = Address.Converter.class,
-                description = Address.DESCRIPTION)
+                converter = AddressArgument.class,
+                description = AddressArgument.DESCRIPTION)
         private Address address;
 
         @Mixin
@@ -197,8 +198,8 @@ public final class MembersCommand implements Callable<Integer> {
         @Parameters(
                 index = "2",
                 paramLabel = "ADDRESS",
-                converter = Address.Converter.class,
-                description = Address.DESCRIPTION)
+                converter = AddressArgument.class,
+                description = AddressArgument.DESCRIPTION)
         private Address address;
 
         @Mixin
@@ -237,8 +238,8 @@ public final class MembersCommand implements Callable<Integer> {
         @Parameters(
                 index = "2",
                 paramLabel = "ADDRESS",
-                converter = Address.Converter.class,
-                description = Address.DESCRIPTION)
+                converter = AddressArgument.class,
+                description = AddressArgument.DESCRIPTION)
         private Address address;
 
         @Override

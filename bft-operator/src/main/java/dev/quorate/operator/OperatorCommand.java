@@ -32,6 +32,10 @@ import picocli.CommandLine.Spec;
         usageHelpAutoWidth = true,
         subcommands = {
             InitCommand.class,
+            CardCommand.class,
+            FoundCommand.class,
+            FingerprintCommand.class,
+            JoinCommand.class,
             StatusCommand.class,
             MayStopCommand.class,
             MembersCommand.class,

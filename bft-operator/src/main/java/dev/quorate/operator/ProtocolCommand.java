@@ -71,6 +71,7 @@ public final class ProtocolCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(MembersCommand.summary(config));
         config.usig().ifPresent(usig -> out.println("Each has a trusted counter of the kind " + usig.provider() + "."));
+        config.usig().flatMap(usig -> UsigChoice.warning(usig.provider())).ifPresent(out::println);
     }
 
     private void plan(Draft draft, Optional<UsigChoice> choice) throws IOException, InterruptedException {
@@ -102,6 +103,7 @@ public final class ProtocolCommand implements Callable<Integer> {
         for (int number : here) {
             requireFiles(draft, number);
         }
+        UsigChoice.warning(choice.provider()).ifPresent(spec.commandLine().getOut()::println);
         draft.change().toMinBft(choice.provider(), choice.settings());
         NewUsigs.makeAll(draft, here, choice);
         identities.forEach(

@@ -50,8 +50,8 @@ public final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         ClusterFolder folder = new ClusterFolder(choice.path());
-        int id = choice.id();
         ClusterConfig config = Program.of(spec).config(folder.path());
+        int id = choice.id();
         ClusterFolder.replica(config, id);
         StoreCheck.Report report = StoreCheck.check(new DirectoryDisk(folder.storeDirectory(id)));
         StoreOwner expected = new StoreOwner(config.clusterId(), new ReplicaId(id));

@@ -12,15 +12,14 @@ import picocli.CommandLine.Parameters;
 
 /** Which cluster, and as which of its clients: for all commands that connect to one. */
 public final class ClientKey {
-    @Parameters(index = "0", paramLabel = "DIR", description = "The folder that '${ROOT-COMMAND-NAME} init' made.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "The folder with cluster.yaml and your keys.")
     private Path path;
 
     @Option(
             names = "--client",
             paramLabel = "N",
-            defaultValue = "0",
-            description = "Which client's key to use (default: ${DEFAULT-VALUE}).")
-    private int client;
+            description = "Which client's key to use (default: the first one in DIR).")
+    private Integer client;
 
     /** What the commands of a shell share. */
     private final Optional<Shared> shared;
@@ -50,7 +49,11 @@ public final class ClientKey {
         return path;
     }
 
-    public int client() {
+    /** The client's number: as given, or that of the first key in the folder. */
+    public int client(ClusterConfig config) throws IOException {
+        if (client == null) {
+            client = new ClusterFolder(path).ownClient(config);
+        }
         return client;
     }
 
@@ -66,6 +69,6 @@ public final class ClientKey {
     }
 
     public BftClient connect(ClusterConfig config) throws IOException {
-        return new ClusterFolder(path).connect(config, client);
+        return new ClusterFolder(path).connect(config, client(config));
     }
 }

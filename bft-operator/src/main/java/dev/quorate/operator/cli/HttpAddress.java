@@ -1,5 +1,6 @@
 package dev.quorate.operator.cli;
 
+import dev.quorate.core.Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import picocli.CommandLine.ITypeConverter;
@@ -11,18 +12,18 @@ public final class HttpAddress implements ITypeConverter<InetSocketAddress> {
 
     @Override
     public InetSocketAddress convert(String value) {
-        int colon = value.lastIndexOf(':');
         try {
-            int port = Integer.parseInt(value.substring(colon + 1));
-            InetSocketAddress address = colon < 0
-                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), port)
-                    : new InetSocketAddress(value.substring(0, colon), port);
+            InetSocketAddress address = value.contains(":") ? resolve(Address.parse(value)) : new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(value));
             if (!address.isUnresolved()) {
                 return address;
             }
         } catch (IllegalArgumentException e) {
             // Explained below.
         }
-        throw new TypeConversionException("'" + value + "' is not a port, or an address of this machine and a port");
+        throw new TypeConversionException("'" + value + "' is not a port, or an address of this machine and a port, such as 10.0.0.7:9464 or [::]:9464");
+    }
+
+    private static InetSocketAddress resolve(Address address) {
+        return new InetSocketAddress(address.host(), address.port());
     }
 }

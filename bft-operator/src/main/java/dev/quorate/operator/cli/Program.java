@@ -32,6 +32,11 @@ public interface Program {
         return Optional.empty();
     }
 
+    /** The command with which a party checks a fingerprint, and if possible starts its replica. */
+    default String joinCommand() {
+        return startedAs() + " join";
+    }
+
     /** Whether standard error is a terminal, which Java cannot tell. */
     default boolean isOnTerminal() {
         return false;

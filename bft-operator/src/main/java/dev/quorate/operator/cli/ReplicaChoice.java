@@ -1,22 +1,33 @@
 package dev.quorate.operator.cli;
 
+import dev.quorate.core.ClusterFolder;
+import java.io.IOException;
+import dev.quorate.crypto.PrivateFiles;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;
 
 /** Which replica of which cluster: for all commands that are about one. */
 public final class ReplicaChoice {
-    @Parameters(index = "0", paramLabel = "DIR", description = "The folder that '${ROOT-COMMAND-NAME} init' made.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "The folder with cluster.yaml and your keys.")
     private Path path;
 
-    @Parameters(index = "1", paramLabel = "ID", description = "Which replica, from 0.")
-    private int id;
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "The replica's number (default: the only one whose key is in DIR).")
+    private Integer id;
 
     /** The folder of the cluster. */
     public Path path() {
         return path;
     }
 
+    /** The replica's number. Throws a {@link dev.quorate.core.ConfigException} if it was not given, and the folder does not tell. */
     public int id() {
+        if (id == null) {
+            try {
+                id = new ClusterFolder(path).ownReplica();
+            } catch (IOException e) {
+                throw CliException.mistake(PrivateFiles.explain(e), e);
+            }
+        }
         return id;
     }
 }

@@ -64,9 +64,11 @@ public record UsigChoice(String provider, Map<String, String> settings) {
         return Optional.of(choice);
     }
 
-    /** Whether whoever takes over a replica has its counter, too. */
-    public static boolean isSoftware(String provider) {
-        return SOFTWARE.contains(provider);
+    /** What operators have to know of a provider whose counter is in the replica's process. */
+    public static Optional<String> warning(String provider) {
+        return SOFTWARE.contains(provider)
+                ? Optional.of("The trusted counters are software: they guard against crashes, not against a replica that is taken over.")
+                : Optional.empty();
     }
 
     private static UsigChoice choice(String name, String counter) {

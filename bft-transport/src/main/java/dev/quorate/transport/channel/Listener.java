@@ -1,5 +1,6 @@
 package dev.quorate.transport.channel;
 
+import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.RejectionReason;
 import io.netty.bootstrap.ServerBootstrap;
@@ -54,7 +55,7 @@ public final class Listener {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
-                    self.id() + " cannot listen at " + self.host() + ":" + self.port() + ": "
+                    self.id() + " cannot listen at " + Address.of(self) + ": "
                             + bound.cause().getMessage(),
                     bound.cause());
         }

@@ -1,5 +1,6 @@
 package dev.quorate.transport.driver;
 
+import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Identity;
@@ -170,7 +171,7 @@ final class ReplicaChannels {
                 Thread.sleep(BIND_PAUSE_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while waiting for " + self.host() + ":" + self.port());
+                throw new InterruptedIOException("interrupted while waiting for " + Address.of(self));
             }
         }
     }

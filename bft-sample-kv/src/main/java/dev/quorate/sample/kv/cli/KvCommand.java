@@ -1,5 +1,8 @@
 package dev.quorate.sample.kv.cli;
 
+import dev.quorate.operator.JoinCommand;
+import dev.quorate.operator.FingerprintCommand;
+import dev.quorate.operator.CardCommand;
 import dev.quorate.operator.AdminsCommand;
 import dev.quorate.operator.ApplyCommand;
 import dev.quorate.operator.ClientsCommand;
@@ -47,6 +50,10 @@ final class KvCommand extends KvProgram implements Runnable {
             DemoCommand.class,
             PlayCommand.class,
             KvInitCommand.class,
+            CardCommand.class,
+            KvFoundCommand.class,
+            FingerprintCommand.class,
+            JoinCommand.class,
             ReplicaCommand.class,
             StatusCommand.class,
             MembersCommand.class,

@@ -9,27 +9,22 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 /** {@code kv init}: a new cluster for the store. Its resource bundle describes options in the store's words. */
 @Command(name = "init", resourceBundle = "dev.quorate.sample.kv.cli.init")
 final class KvInitCommand extends InitCommand {
-    @Option(
-            names = "--store-mib",
-            paramLabel = "N",
-            description =
-                    "How much the store may hold, in MiB (default: ${DEFAULT-VALUE}). It cannot be changed later. The"
-                            + " entries are on disk, and take space only when they are written.")
-    private int storeMib = KvFolder.DEFAULT_STORE_MIB;
+    @Mixin
+    private StoreOptions store;
 
     @Override
     protected void requireOwnOptions() {
-        requireRange("--store-mib", storeMib, 1, KvFolder.MAX_STORE_MIB);
+        store.requireValid();
     }
 
     @Override
     protected Map<String, String> makeOwnFiles(Path folder) throws IOException {
-        new KvFolder(folder).describeNewStore(storeMib);
+        store.write(folder);
         return Map.of(KvFolder.STORE_FILE, "the store's quota and form");
     }
 

@@ -1,5 +1,9 @@
 package dev.quorate.sample.kv.cli;
 
+import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.JoinCommand;
+import dev.quorate.core.Fingerprint;
+import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
@@ -53,6 +57,9 @@ final class ReplicaCommand implements Callable<Integer> {
     @Mixin
     private ReplicaChoice choice;
 
+    @Option(names = "--fingerprint", paramLabel = "X", converter = FingerprintArgument.class, description = FingerprintArgument.DESCRIPTION)
+    private Fingerprint fingerprint;
+
     @Option(
             names = "--durability",
             paramLabel = "MODE",
@@ -88,11 +95,14 @@ final class ReplicaCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         LogLevel.choose("INFO");
         KvFolder folder = new KvFolder(choice.path());
-        int id = choice.id();
+        if (fingerprint != null) {
+            JoinCommand.join(spec, folder.path(), fingerprint);
+        }
         ClusterConfig config = folder.config();
+        int id = choice.id();
         Identity identity = folder.replicaIdentity(config, id);
         ReplicaInfo self = ClusterFolder.replica(config, id);
-        String address = self.host() + ":" + self.port();
+        String address = Address.of(self).toString();
         Path firstStart = folder.firstStart(id);
         StoreProvider store = FileStore.in(folder.storeDirectory(id), durability);
         KeyValueStore service = folder.store();

@@ -82,6 +82,7 @@ public record KvFolder(Path path) {
                         "# Every replica needs this file. Do not change it once the cluster has started.",
                         STORE_KEY + "=" + mib,
                         FORM_KEY + "=" + MAP));
+        PrivateFiles.giveToFolderOwner(storeFile());
     }
 
     /** Lets the clients of a cluster that is made for measurements generate entries. */

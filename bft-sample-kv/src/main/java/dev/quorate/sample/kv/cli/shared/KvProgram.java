@@ -29,6 +29,11 @@ public class KvProgram implements Program {
         return Optional.of(COMMAND + " replica " + Text.quote(folder) + " " + replica);
     }
 
+    @Override
+    public String joinCommand() {
+        return COMMAND + " replica";
+    }
+
     /** The script {@code kv} can tell. */
     @Override
     public boolean isOnTerminal() {

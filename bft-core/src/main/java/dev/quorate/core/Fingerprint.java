@@ -1,0 +1,90 @@
+package dev.quorate.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * What parties read to each other to make sure that they have the same files. It covers {@link ClusterConfig#fingerprint},
+ * the replicas' addresses, and the service's settings: all files in the folder whose names end with {@code .properties}.
+ * The encoding and line ends of these files do not count, so read them with {@link TextFiles#read}.
+ *
+ * @param value {@value #BYTES} bytes. The sender of the files chooses much of their content, and so must not be able to
+ *     find two sets of files with one fingerprint
+ */
+public record Fingerprint(Bytes value) {
+    public static final int BYTES = 20;
+
+    private static final int MAX_SETTINGS_BYTES = 1 << 20;
+
+    public Fingerprint {
+        if (value.length() != BYTES) {
+            throw new IllegalArgumentException("a fingerprint has " + BYTES + " bytes, not " + value.length());
+        }
+    }
+
+    /** The fingerprint of a configuration, together with the service's settings in a folder. */
+    public static Fingerprint of(ClusterConfig config, Path folder) throws IOException {
+        List<String> parts = new ArrayList<>(List.of("quorate-fingerprint", config.fingerprint().toHex()));
+        config.replicas().forEach(replica -> parts.add(Address.of(replica).toString()));
+        for (String name : settingsFiles(folder)) {
+            String text = TextFiles.read(folder.resolve(name), MAX_SETTINGS_BYTES);
+            parts.add(name);
+            parts.add(withoutFinalLineBreaks(String.join("\n", text.lines().toList())));
+        }
+        // No part contains a NUL.
+        Digest digest = Digest.sha256(String.join("\0", parts).getBytes(UTF_8));
+        return new Fingerprint(Bytes.wrap(Arrays.copyOf(digest.toArray(), BYTES)));
+    }
+
+    private static String withoutFinalLineBreaks(String text) {
+        int end = text.length();
+        while (end > 0 && text.charAt(end - 1) == '\n') {
+            end--;
+        }
+        return text.substring(0, end);
+    }
+
+    /** The names of the files in a folder that its fingerprint covers, and that every party therefore needs. */
+    public static List<String> files(Path folder) throws IOException {
+        return Stream.concat(Stream.of("cluster.yaml"), settingsFiles(folder).stream()).toList();
+    }
+
+    private static List<String> settingsFiles(Path folder) throws IOException {
+        if (!Files.exists(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.toLowerCase(Locale.ROOT).endsWith(".properties") && !name.startsWith("."))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Reads what {@link #toString} writes, in any case and grouping. Throws {@link IllegalArgumentException} otherwise. */
+    public static Fingerprint parse(String text) {
+        String digits = text.replaceAll("[\\s\\h:\\p{Pd}]", "");
+        if (!digits.matches("\\p{XDigit}{" + 2 * BYTES + "}")) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a fingerprint, which has ten groups of four of 0-9 and a-f");
+        }
+        return new Fingerprint(Bytes.fromHex(digits));
+    }
+
+    /** Ten groups of four hexadecimal digits. */
+    @Override
+    public String toString() {
+        return value.toHex().replaceAll("(.{4})(?!$)", "$1-");
+    }
+}

@@ -1,0 +1,216 @@
+package dev.quorate.core;
+
+import dev.quorate.core.Card.Role;
+import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.PublicKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Joins the {@linkplain Card cards} of several parties into the configuration of a new cluster. It needs no private key,
+ * and is deterministic: the same cards, options and service settings always give the same configuration. Not thread-safe;
+ * each option returns this object.
+ *
+ * <p>Replicas are numbered in the order of their parties' names. The protocol is MinBFT if they have USIGs, and PBFT
+ * otherwise. Every client may back up, if the level allows it.
+ */
+public final class Founding {
+    private final List<Card> cards;
+    private OptionalInt threshold = OptionalInt.empty();
+    private Limits limits = Limits.defaults();
+    private boolean fastReads;
+    private Versions versions = Versions.newest();
+    private Epoch epoch = Epoch.FIRST;
+
+    private Founding(List<Card> cards) {
+        this.cards = cards;
+    }
+
+    /** The order of the cards does not matter, nor does a card that is given twice. */
+    public static Founding of(Collection<Card> cards) {
+        // Parties with a replica come first, so that their clients get the numbers of their replicas.
+        return new Founding(cards.stream()
+                .distinct()
+                .sorted(Comparator.comparing((Card card) -> card.address().isEmpty()).thenComparing(Card::name))
+                .toList());
+    }
+
+    /** The cards that have a key for this role, in the order of their numbers. */
+    public List<Card> cards(Role role) {
+        return cards.stream().filter(card -> card.key(role).isPresent()).toList();
+    }
+
+    /** How many administrators have to sign a change. The default is more than half of them. */
+    public Founding threshold(int signatures) {
+        threshold = OptionalInt.of(signatures);
+        return this;
+    }
+
+    public Founding limits(Limits others) {
+        limits = others;
+        return this;
+    }
+
+    public Founding fastReads(boolean allowed) {
+        fastReads = allowed;
+        return this;
+    }
+
+    /** The default is the newest level, and version 0 of the service. */
+    public Founding versions(Versions others) {
+        versions = others;
+        return this;
+    }
+
+    /** For a cluster that begins with a restored state. */
+    public Founding epoch(Epoch first) {
+        epoch = first;
+        return this;
+    }
+
+    /**
+     * The configuration. Its {@code clusterId} is derived from everything that a {@link Fingerprint} covers.
+     *
+     * @param folder has the service's settings, if there are any
+     * @throws ConfigException if the cards or the options do not fit together; the message names the card
+     */
+    public ClusterConfig config(Path folder) throws IOException {
+        try {
+            requireCompatible();
+            Optional<UsigConfig> usigs = usigs(folder);
+            ClusterConfig withoutId = config(Bytes.wrap(new byte[ClusterConfig.CLUSTER_ID_BYTES]), usigs);
+            byte[] content = Fingerprint.of(withoutId, folder).value().toArray();
+            return config(Bytes.wrap(Arrays.copyOf(content, ClusterConfig.CLUSTER_ID_BYTES)), usigs);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Writes {@link #config} to the folder's {@code cluster.yaml}, and returns the fingerprint.
+     *
+     * @throws ConfigException also if the folder has a {@code cluster.yaml} already
+     */
+    public Fingerprint write(Path folder) throws IOException {
+        ClusterConfig config = config(folder);
+        Path file = new ClusterFolder(folder).configFile();
+        if (PrivateFiles.exists(file)) {
+            throw new ConfigException(folder + " holds a cluster already; nothing has been changed");
+        }
+        Files.createDirectories(folder);
+        PrivateFiles.sync(Files.writeString(file, config.toYaml()));
+        PrivateFiles.giveToFolderOwner(file);
+        return Fingerprint.of(config, folder);
+    }
+
+    private ClusterConfig config(Bytes clusterId, Optional<UsigConfig> usigs) {
+        List<ReplicaInfo> replicas = new ArrayList<>();
+        for (Card card : cards(Role.REPLICA)) {
+            Address address = card.address().orElseThrow();
+            replicas.add(new ReplicaInfo(
+                    new ReplicaId(replicas.size()), address.host(), address.port(), card.keys().get(Role.REPLICA)));
+        }
+        List<ClientInfo> clients = new ArrayList<>();
+        for (PublicKey key : keys(Role.CLIENT)) {
+            clients.add(new ClientInfo(new ClientId(clients.size()), key, hasBackups(versions)));
+        }
+        return new ClusterConfig(
+                clusterId,
+                usigs.isPresent() ? Protocol.MINBFT : Protocol.PBFT,
+                cards.get(0).signatureScheme(),
+                replicas,
+                clients,
+                limits,
+                fastReads,
+                usigs,
+                administrators(),
+                epoch,
+                versions);
+    }
+
+    static boolean hasBackups(Versions versions) {
+        return versions.level() >= 2;
+    }
+
+    private List<PublicKey> keys(Role role) {
+        return cards.stream().flatMap(card -> card.key(role).stream()).toList();
+    }
+
+    private Administrators administrators() {
+        List<PublicKey> keys = keys(Role.ADMIN);
+        if (keys.isEmpty() && threshold.isEmpty()) {
+            return Administrators.NONE;
+        }
+        int needed = threshold.orElse(keys.size() / 2 + 1);
+        require(
+                needed >= 1 && needed <= keys.size(),
+                "the threshold must be from 1 to the number of administrators, " + keys.size() + ", not " + needed);
+        return new Administrators(needed, keys);
+    }
+
+    private Optional<UsigConfig> usigs(Path folder) throws IOException {
+        List<Card> replicas = cards(Role.REPLICA);
+        if (replicas.get(0).usig().isEmpty()) {
+            return Optional.empty();
+        }
+        Card.Usig first = replicas.get(0).usig().get();
+        String provider = first.identity().provider();
+        for (Card card : replicas) {
+            try {
+                card.usig().orElseThrow().requireUsable(provider, first.settings(), new Party(folder).unnumberedUsig());
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("the card of " + card.name() + ": " + e.getMessage(), e);
+            }
+        }
+        return Optional.of(new UsigConfig(
+                provider,
+                first.settings(),
+                replicas.stream().map(card -> card.usig().orElseThrow().identity()).toList()));
+    }
+
+    private void requireCompatible() {
+        require(!cards(Role.REPLICA).isEmpty(), "no card has a replica");
+        require(!cards(Role.CLIENT).isEmpty(), "no card has a client, and only clients can use or change a cluster");
+        for (int later = 1; later < cards.size(); later++) {
+            for (Card earlier : cards.subList(0, later)) {
+                requireCompatible(earlier, cards.get(later));
+            }
+        }
+    }
+
+    private static void requireCompatible(Card one, Card other) {
+        require(!one.name().equals(other.name()), "two different cards have the name " + one.name());
+        String both = "the cards of " + one.name() + " and " + other.name();
+        require(one.signatureScheme().equals(other.signatureScheme()), both + " have different signature schemes");
+        require(Collections.disjoint(one.keys().values(), other.keys().values()), both + " have a key in common");
+        if (one.address().isEmpty() || other.address().isEmpty()) {
+            return;
+        }
+        require(!one.address().get().isSameAs(other.address().get()), both + " have the same address");
+        require(
+                one.usig().isPresent() == other.usig().isPresent(),
+                both + " are for different protocols: only one has a USIG");
+        Optional<Bytes> usig = one.usig().map(its -> its.identity().key());
+        require(
+                usig.isEmpty() || !usig.equals(other.usig().map(its -> its.identity().key())),
+                both + " have the same USIG");
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package dev.quorate.core;
+
+import dev.quorate.core.Card.Role;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.KeyFiles;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.PrivateKey;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Makes a party's keys, its trusted counter and its {@link Card} on the party's own machine. Not thread-safe; each option
+ * returns this object.
+ *
+ * <pre>{@code
+ * Party party = NewCard.named("alpha").replica(Address.parse("10.0.0.1:17000")).client().administrator().create(folder);
+ * }</pre>
+ */
+public final class NewCard {
+    private final String name;
+    private final Set<Role> roles = EnumSet.noneOf(Role.class);
+    private String signatureScheme = SignatureScheme.DEFAULT;
+    private Optional<Address> address = Optional.empty();
+    private Optional<Bytes> outsideAdministrator = Optional.empty();
+    private Optional<UsigSource> usig = Optional.empty();
+
+    private interface UsigSource {
+        Card.Usig in(Path directory) throws IOException;
+    }
+
+    private NewCard(String name) {
+        this.name = name;
+    }
+
+    /** A card without keys so far: see {@link Card#name}. */
+    public static NewCard named(String name) {
+        return new NewCard(name);
+    }
+
+    /** The party runs a replica, which all replicas and clients reach at this address. */
+    public NewCard replica(Address listensAt) {
+        roles.add(Role.REPLICA);
+        address = Optional.of(listensAt);
+        return this;
+    }
+
+    /** The party has a client. */
+    public NewCard client() {
+        roles.add(Role.CLIENT);
+        return this;
+    }
+
+    /** The party has an administrator. */
+    public NewCard administrator() {
+        roles.add(Role.ADMIN);
+        return this;
+    }
+
+    /**
+     * The party has an administrator whose private key stays outside this process. The card is complete after {@link
+     * Party#addAdministratorSignature}.
+     *
+     * @param publicKey in the signature scheme's own encoding
+     */
+    public NewCard administrator(Bytes publicKey) {
+        outsideAdministrator = Optional.of(publicKey);
+        return this;
+    }
+
+    /** The replica gets a new trusted counter of this {@link UsigProvider}, for MinBFT. */
+    public NewCard usig(String provider, Map<String, String> settings) {
+        usig = Optional.of(directory -> {
+            Card.Usig.requireNoSharedSecret(provider);
+            UsigIdentity made = UsigProvider.named(provider).init(new UsigContext(directory, settings), 0);
+            return new Card.Usig(made, settings, Bytes.EMPTY);
+        });
+        return this;
+    }
+
+    /** The replica has a trusted counter that another program made, and that was never used. */
+    public NewCard usig(Card.Usig madeElsewhere) {
+        usig = Optional.of(directory -> {
+            madeElsewhere.requireUsable(madeElsewhere.identity().provider(), madeElsewhere.settings(), directory);
+            return madeElsewhere;
+        });
+        return this;
+    }
+
+    /** Uses this {@link SignatureScheme} instead of the default. All parties need the same. */
+    public NewCard signatures(String scheme) {
+        signatureScheme = scheme;
+        return this;
+    }
+
+    /**
+     * Makes the keys and the card.
+     *
+     * @param folder empty, or not there yet
+     * @throws ConfigException if the folder is not empty, or the options make no sense
+     */
+    public Party create(Path folder) throws IOException {
+        requireEmpty(folder);
+        try {
+            return create(new Party(folder), SignatureScheme.named(signatureScheme));
+        } catch (IllegalArgumentException | InvalidKeyException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+    }
+
+    private Party create(Party party, SignatureScheme scheme) throws IOException, InvalidKeyException {
+        Map<Role, PrivateKey> secrets = new EnumMap<>(Role.class);
+        Map<Role, PublicKey> keys = new EnumMap<>(Role.class);
+        SecureRandom random = new SecureRandom();
+        for (Role role : roles) {
+            secrets.put(role, scheme.generate(random));
+            keys.put(role, scheme.publicKey(secrets.get(role)));
+        }
+        if (outsideAdministrator.isPresent()) {
+            secrets.remove(Role.ADMIN);
+            keys.put(Role.ADMIN, new PublicKey(scheme.name(), outsideAdministrator.get()));
+            scheme.verifier(keys.get(Role.ADMIN));
+        }
+        Card card = withUsig(new Card(name, keys, address, Optional.empty()), party);
+        PrivateFiles.createDirectory(party.path());
+        SignedCard signed = new SignedCard(card, Map.of());
+        for (Map.Entry<Role, PrivateKey> secret : secrets.entrySet()) {
+            Path file = party.unnumberedKey(secret.getKey());
+            KeyFiles.write(file, secret.getValue());
+            PrivateFiles.sync(file);
+            PrivateFiles.giveToFolderOwner(file);
+            byte[] signature =
+                    scheme.signer(secret.getValue()).sign(card.bytesToSign().toArray());
+            signed = signed.with(secret.getKey(), Bytes.wrap(signature));
+        }
+        party.write(signed);
+        return party;
+    }
+
+    /** Comes after all other checks, because it is the first step that writes to the folder. */
+    private Card withUsig(Card card, Party party) throws IOException {
+        if (usig.isEmpty()) {
+            return card;
+        }
+        if (address.isEmpty()) {
+            throw new IllegalArgumentException("only a replica has a USIG");
+        }
+        Card.Usig made = usig.get().in(party.unnumberedUsig());
+        PrivateFiles.giveToFolderOwner(party.unnumberedUsig());
+        return new Card(card.name(), card.keys(), card.address(), Optional.of(made));
+    }
+
+    private static void requireEmpty(Path folder) throws IOException {
+        if (!PrivateFiles.exists(folder)) {
+            return;
+        }
+        try (Stream<Path> contents = Files.list(folder)) {
+            // The root of a new volume has this one.
+            if (contents.anyMatch(file -> !file.endsWith("lost+found"))) {
+                throw new ConfigException(folder + " is not empty; make each card in a new folder");
+            }
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package dev.quorate.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.core.Card.Role;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.crypto.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The folder of one party, from its {@linkplain NewCard card} until it joins a cluster. After {@link #join} it is an
+ * ordinary {@link ClusterFolder}:
+ *
+ * <pre>{@code
+ * ClusterFolder folder = new Party(path).join(Fingerprint.parse(agreed));
+ * Replica replica = folder.start(folder.ownReplica(), new Ledger());
+ * }</pre>
+ */
+public record Party(Path path) {
+    private static final int MAX_RECEIPT_BYTES = 1024;
+
+    /** Whether the folder has a card, and has not joined a cluster yet. */
+    public boolean isWaiting() throws IOException {
+        return PrivateFiles.exists(ownCard()) && !PrivateFiles.exists(receipt());
+    }
+
+    /** The party's card, which may still lack a signature. Throws a {@link ConfigException} if there is none. */
+    public Card card() throws IOException {
+        return SignedCard.load(ownCard()).card();
+    }
+
+    /** The file to send to the other parties. It exists once all keys have signed the card. */
+    public Path cardFile() throws IOException {
+        return path.resolve(card().name() + ".card");
+    }
+
+    /**
+     * Completes a card whose administrator's key is outside this process.
+     *
+     * @param signature of {@link Card#bytesToSign}
+     * @throws ConfigException if the signature is wrong
+     */
+    public void addAdministratorSignature(Bytes signature) throws IOException {
+        SignedCard signed = SignedCard.load(ownCard()).with(Role.ADMIN, signature);
+        if (signed.card().key(Role.ADMIN).isEmpty() || !signed.isSignedBy(Role.ADMIN)) {
+            throw new ConfigException("this is not a signature of the card by its administrator's key");
+        }
+        write(signed);
+    }
+
+    /** Writes the card twice, because files that other parties send may replace the one that is named after the party. */
+    void write(SignedCard signed) throws IOException {
+        String text = CardText.write(signed);
+        PrivateFiles.replace(ownCard(), text.getBytes(UTF_8));
+        PrivateFiles.giveToFolderOwner(ownCard());
+        if (signed.isComplete()) {
+            PrivateFiles.giveToFolderOwner(Files.writeString(cardFile(), text));
+        }
+    }
+
+    /**
+     * Checks that the folder's files have this fingerprint, and that {@code cluster.yaml} lists everything on the party's
+     * card. Then gives the party's keys and USIG their numbers. In a folder without a card, it only checks the fingerprint.
+     *
+     * <p>Call it before every start if you like: once the replica has run, the fingerprint with which it joined stays
+     * valid, although changes of the cluster rewrite {@code cluster.yaml}.
+     *
+     * @param agreed confirmed with the other parties, not only with the sender of the files
+     * @throws ConfigException if a check fails; nothing has been changed then
+     */
+    public ClusterFolder join(Fingerprint agreed) throws IOException {
+        ClusterFolder folder = new ClusterFolder(path);
+        ClusterConfig config = folder.config();
+        List<String> receipt = List.of(config.clusterId().toHex(), agreed.toString());
+        if (PrivateFiles.exists(receipt())) {
+            List<String> earlier =
+                    TextFiles.read(receipt(), MAX_RECEIPT_BYTES).lines().toList();
+            if (!earlier.contains(config.clusterId().toHex())) {
+                throw new ConfigException(path + " has joined another cluster than that in its cluster.yaml; restore"
+                        + " the file, or make a new card in a new folder");
+            }
+            if (earlier.equals(receipt) && hasRun(folder)) {
+                return folder;
+            }
+        }
+        requireFingerprint(config, agreed);
+        if (isWaiting()) {
+            install(folder, numbers(config));
+            PrivateFiles.replace(receipt(), (String.join("\n", receipt) + "\n").getBytes(UTF_8));
+            PrivateFiles.giveToFolderOwner(receipt());
+        }
+        return folder;
+    }
+
+    private static boolean hasRun(ClusterFolder folder) throws IOException {
+        for (int number : folder.numbersOfKeys(Role.REPLICA)) {
+            if (PrivateFiles.exists(folder.firstStart(number))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void requireFingerprint(ClusterConfig config, Fingerprint agreed) throws IOException {
+        Fingerprint found = Fingerprint.of(config, path);
+        if (!found.equals(agreed)) {
+            throw new ConfigException("the fingerprint of " + String.join(" and ", Fingerprint.files(path)) + " in "
+                    + path + " is " + found + ", not " + agreed + "; check what you typed, and compare your"
+                    + " cluster.yaml and *.properties with those of the other parties");
+        }
+    }
+
+    /**
+     * The number that a configuration gives to each key on the party's card.
+     *
+     * @throws ConfigException if a key is missing there, or the replica's address or USIG differs from the card
+     */
+    public Map<Role, Integer> numbers(ClusterConfig config) throws IOException {
+        Card card = card();
+        Map<Role, Integer> numbers = new EnumMap<>(Role.class);
+        card.keys().forEach((role, key) -> numbers.put(role, number(config, role, key).orElseThrow(() -> differs("does not list your " + role + " key"))));
+        if (card.address().isPresent()) {
+            ReplicaInfo replica = ClusterFolder.replica(config, numbers.get(Role.REPLICA));
+            if (!Address.of(replica).isSameAs(card.address().get())) {
+                throw differs("gives your replica the address " + Address.of(replica));
+            }
+            if (!config.usig().map(usigs -> usigs.identity(replica.id())).equals(card.usig().map(Card.Usig::identity))
+                    || !config.usig().map(UsigConfig::settings).equals(card.usig().map(Card.Usig::settings))) {
+                throw differs("has another protocol, USIG or USIG setting for your replica");
+            }
+        }
+        return numbers;
+    }
+
+    private static Optional<Integer> number(ClusterConfig config, Role role, PublicKey key) {
+        return switch (role) {
+            case REPLICA -> config.replicaWithKey(key).map(id -> config.replica(id).number());
+            case CLIENT -> config.clientWithKey(key).map(ClientId::value);
+            case ADMIN -> Optional.of(config.administrators().keys().indexOf(key)).filter(place -> place >= 0);
+        };
+    }
+
+    private ConfigException differs(String how) {
+        return new ConfigException(new ClusterFolder(path).configFile() + " does not match your card: it " + how
+                + ". Do not use it, and tell the other parties");
+    }
+
+    /** Can be repeated after a crash. The replica counts as new only while its key has no number, so only once. */
+    private void install(ClusterFolder folder, Map<Role, Integer> numbers) throws IOException {
+        if (numbers.containsKey(Role.REPLICA) && PrivateFiles.exists(unnumberedKey(Role.REPLICA))) {
+            folder.neverStarted(numbers.get(Role.REPLICA));
+            move(unnumberedUsig(), folder.usigDirectory(numbers.get(Role.REPLICA)));
+        }
+        for (Map.Entry<Role, Integer> number : numbers.entrySet()) {
+            move(unnumberedKey(number.getKey()), folder.key(number.getKey(), number.getValue()));
+        }
+    }
+
+    private void move(Path from, Path to) throws IOException {
+        if (PrivateFiles.exists(from)) {
+            Files.move(from, to);
+            PrivateFiles.syncDirectory(path);
+        }
+    }
+
+    Path unnumberedKey(Role role) {
+        return path.resolve(role + ".key");
+    }
+
+    Path unnumberedUsig() {
+        return path.resolve("usig");
+    }
+
+    private Path ownCard() {
+        return path.resolve("own-card");
+    }
+
+    /** Names the cluster that the party has joined, and the fingerprint that it checked. */
+    private Path receipt() {
+        return path.resolve("joined");
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorate.core;
+
+import dev.quorate.core.Card.Role;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** A card with the signatures that it has so far. They are not verified yet. */
+record SignedCard(Card card, Map<Role, Bytes> signatures) {
+    static SignedCard load(Path file) throws IOException {
+        if (!Files.exists(file) || Files.isDirectory(file)) {
+            throw new ConfigException("there is no card file " + file);
+        }
+        try {
+            return CardText.read(TextFiles.read(file, CardText.MAX_BYTES), file.toString());
+        } catch (TextFiles.NotTextException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+    }
+
+    SignedCard with(Role role, Bytes signature) {
+        Map<Role, Bytes> all = new EnumMap<>(Role.class);
+        all.putAll(signatures);
+        all.put(role, signature);
+        return new SignedCard(card, all);
+    }
+
+    boolean isComplete() {
+        return signatures.keySet().equals(card.keys().keySet());
+    }
+
+    /** The card, if each of its keys has signed it. */
+    Card verified(String where) {
+        for (Role role : card.keys().keySet()) {
+            if (!signatures.containsKey(role)) {
+                throw new ConfigException(where + ": the signature of the " + role + " key is missing; the card's"
+                        + " owner has to add it");
+            }
+            if (!isSignedBy(role)) {
+                throw new ConfigException(where + ": the signature of the " + role + " key is wrong, so the card was"
+                        + " damaged or edited; ask its owner for a new copy");
+            }
+        }
+        return card;
+    }
+
+    boolean isSignedBy(Role role) {
+        try {
+            return SignatureScheme.named(card.signatureScheme())
+                    .verifier(card.keys().get(role))
+                    .verify(card.bytesToSign().toArray(), signatures.get(role).toArray());
+        } catch (InvalidKeyException e) {
+            return false;
+        }
+    }
+}
