@@ -56,7 +56,9 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
         public Usig {
             settings = Collections.unmodifiableMap(new TreeMap<>(settings));
             requireNoSharedSecret(identity.provider());
-            if (settings.toString().chars().anyMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.FORMAT)) {
+            if (settings.toString()
+                    .chars()
+                    .anyMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.FORMAT)) {
                 throw new IllegalArgumentException("a setting of the USIG has a control character");
             }
             if (identity.epoch() > UniqueIdentifier.MAX_EPOCH) {

@@ -50,7 +50,9 @@ final class CardText {
             }
             out.append(label).append(":\n");
             for (int from = 0; from < value.length(); from += LINE) {
-                out.append("  ").append(value, from, Math.min(from + LINE, value.length())).append('\n');
+                out.append("  ")
+                        .append(value, from, Math.min(from + LINE, value.length()))
+                        .append('\n');
             }
         });
         return out.append(END + "\n").toString();
@@ -68,7 +70,8 @@ final class CardText {
         fields.put("name", card.name());
         fields.put("signatures", card.signatureScheme());
         card.address().ifPresent(address -> fields.put("address", address.toString()));
-        card.keys().forEach((role, key) -> fields.put(role + "-key", key.encoded().toHex()));
+        card.keys()
+                .forEach((role, key) -> fields.put(role + "-key", key.encoded().toHex()));
         card.usig().ifPresent(usig -> {
             fields.put("usig", usig.identity().encode().toHex());
             fields.put("usig-settings", encode(usig.settings()));
@@ -84,7 +87,8 @@ final class CardText {
             return signedCard(fields(body(text)));
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage()).replaceAll("[^ -~]", "?");
-            throw new ConfigException(where + ": " + message.substring(0, Math.min(message.length(), LONGEST_MESSAGE)), e);
+            throw new ConfigException(
+                    where + ": " + message.substring(0, Math.min(message.length(), LONGEST_MESSAGE)), e);
         }
     }
 
@@ -133,7 +137,8 @@ final class CardText {
                 hex(fields, role + "-signature").ifPresent(signature -> signatures.put(role, signature));
             });
         }
-        Optional<Address> address = Optional.ofNullable(fields.remove("address")).map(Address::parse);
+        Optional<Address> address =
+                Optional.ofNullable(fields.remove("address")).map(Address::parse);
         Optional<Card.Usig> usig = hex(fields, "usig")
                 .map(identity -> new Card.Usig(
                         UsigIdentity.decode(identity),

@@ -321,7 +321,8 @@ public final class ClusterChange {
         }
         for (ReplicaInfo other : listening) {
             if (other.number() != replica.number() && haveOneAddress(other, replica)) {
-                throw new IllegalArgumentException("replica " + replica.number() + " cannot listen at " + Address.of(replica) + ": that is the address of replica " + other.number());
+                throw new IllegalArgumentException("replica " + replica.number() + " cannot listen at "
+                        + Address.of(replica) + ": that is the address of replica " + other.number());
             }
         }
     }

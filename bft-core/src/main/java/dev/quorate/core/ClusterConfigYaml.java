@@ -205,7 +205,8 @@ final class ClusterConfigYaml {
             PublicKey key = new PublicKey(scheme, hex(replica, "key", what));
             Address parsed = checked(what, () -> Address.parse(address));
             int number = replica.containsKey("number") ? integer(replica, "number", what) : id;
-            replicas.add(checked(what, () -> new ReplicaInfo(new ReplicaId(id), parsed.host(), parsed.port(), key, number)));
+            replicas.add(
+                    checked(what, () -> new ReplicaInfo(new ReplicaId(id), parsed.host(), parsed.port(), key, number)));
         }
         return replicas;
     }

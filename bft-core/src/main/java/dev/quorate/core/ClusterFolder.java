@@ -1,11 +1,5 @@
 package dev.quorate.core;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.Comparator;
-import java.util.Set;
 import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
@@ -24,10 +18,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A folder with the configuration and the keys of a cluster, from which replicas and clients of either protocol start:
@@ -116,9 +116,21 @@ public record ClusterFolder(Path path) {
     public void setVersions(Versions versions) throws IOException {
         ClusterConfig config = config();
         List<ClientInfo> clients = config.clients().stream()
-                .map(client -> new ClientInfo(client.id(), client.key(), client.id().value() == 0 && Founding.hasBackups(versions)))
+                .map(client -> new ClientInfo(
+                        client.id(), client.key(), client.id().value() == 0 && Founding.hasBackups(versions)))
                 .toList();
-        ClusterConfig next = new ClusterConfig(config.clusterId(), config.protocol(), config.signatureScheme(), config.replicas(), clients, config.limits(), config.fastReads(), config.usig(), config.administrators(), config.epoch(), versions);
+        ClusterConfig next = new ClusterConfig(
+                config.clusterId(),
+                config.protocol(),
+                config.signatureScheme(),
+                config.replicas(),
+                clients,
+                config.limits(),
+                config.fastReads(),
+                config.usig(),
+                config.administrators(),
+                config.epoch(),
+                versions);
         Files.writeString(configFile(), next.toYaml());
     }
 
@@ -182,7 +194,8 @@ public record ClusterFolder(Path path) {
             Address parsed = Address.parse(address);
             return new ReplicaInfo(id, parsed.host(), parsed.port(), key);
         } catch (IllegalArgumentException e) {
-            throw new ConfigException("'" + address + "' has to be a host and a port, such as 10.0.0.7:17000 or [fd00::7]:17000", e);
+            throw new ConfigException(
+                    "'" + address + "' has to be a host and a port, such as 10.0.0.7:17000 or [fd00::7]:17000", e);
         }
     }
 
@@ -281,7 +294,8 @@ public record ClusterFolder(Path path) {
      */
     public int ownClient(ClusterConfig cluster) throws IOException {
         List<Integer> numbers = new ArrayList<>(numbersOfKeys(Role.CLIENT));
-        Set<Integer> admitted = cluster.clients().stream().map(client -> client.id().value()).collect(Collectors.toSet());
+        Set<Integer> admitted =
+                cluster.clients().stream().map(client -> client.id().value()).collect(Collectors.toSet());
         numbers.sort(Comparator.comparing(number -> !admitted.contains(number)));
         return first(numbers, Role.CLIENT);
     }

@@ -35,7 +35,8 @@ public record Fingerprint(Bytes value) {
 
     /** The fingerprint of a configuration, together with the service's settings in a folder. */
     public static Fingerprint of(ClusterConfig config, Path folder) throws IOException {
-        List<String> parts = new ArrayList<>(List.of("quorate-fingerprint", config.fingerprint().toHex()));
+        List<String> parts = new ArrayList<>(
+                List.of("quorate-fingerprint", config.fingerprint().toHex()));
         config.replicas().forEach(replica -> parts.add(Address.of(replica).toString()));
         for (String name : settingsFiles(folder)) {
             String text = TextFiles.read(folder.resolve(name), MAX_SETTINGS_BYTES);
@@ -57,7 +58,8 @@ public record Fingerprint(Bytes value) {
 
     /** The names of the files in a folder that its fingerprint covers, and that every party therefore needs. */
     public static List<String> files(Path folder) throws IOException {
-        return Stream.concat(Stream.of("cluster.yaml"), settingsFiles(folder).stream()).toList();
+        return Stream.concat(Stream.of("cluster.yaml"), settingsFiles(folder).stream())
+                .toList();
     }
 
     private static List<String> settingsFiles(Path folder) throws IOException {

@@ -43,7 +43,8 @@ public final class Founding {
         // Parties with a replica come first, so that their clients get the numbers of their replicas.
         return new Founding(cards.stream()
                 .distinct()
-                .sorted(Comparator.comparing((Card card) -> card.address().isEmpty()).thenComparing(Card::name))
+                .sorted(Comparator.comparing((Card card) -> card.address().isEmpty())
+                        .thenComparing(Card::name))
                 .toList());
     }
 
@@ -120,7 +121,10 @@ public final class Founding {
         for (Card card : cards(Role.REPLICA)) {
             Address address = card.address().orElseThrow();
             replicas.add(new ReplicaInfo(
-                    new ReplicaId(replicas.size()), address.host(), address.port(), card.keys().get(Role.REPLICA)));
+                    new ReplicaId(replicas.size()),
+                    address.host(),
+                    address.port(),
+                    card.keys().get(Role.REPLICA)));
         }
         List<ClientInfo> clients = new ArrayList<>();
         for (PublicKey key : keys(Role.CLIENT)) {
@@ -177,7 +181,9 @@ public final class Founding {
         return Optional.of(new UsigConfig(
                 provider,
                 first.settings(),
-                replicas.stream().map(card -> card.usig().orElseThrow().identity()).toList()));
+                replicas.stream()
+                        .map(card -> card.usig().orElseThrow().identity())
+                        .toList()));
     }
 
     private void requireCompatible() {
@@ -204,7 +210,8 @@ public final class Founding {
                 both + " are for different protocols: only one has a USIG");
         Optional<Bytes> usig = one.usig().map(its -> its.identity().key());
         require(
-                usig.isEmpty() || !usig.equals(other.usig().map(its -> its.identity().key())),
+                usig.isEmpty()
+                        || !usig.equals(other.usig().map(its -> its.identity().key())),
                 both + " have the same USIG");
     }
 

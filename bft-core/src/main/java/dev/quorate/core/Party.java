@@ -127,14 +127,21 @@ public record Party(Path path) {
     public Map<Role, Integer> numbers(ClusterConfig config) throws IOException {
         Card card = card();
         Map<Role, Integer> numbers = new EnumMap<>(Role.class);
-        card.keys().forEach((role, key) -> numbers.put(role, number(config, role, key).orElseThrow(() -> differs("does not list your " + role + " key"))));
+        card.keys()
+                .forEach((role, key) -> numbers.put(
+                        role,
+                        number(config, role, key).orElseThrow(() -> differs("does not list your " + role + " key"))));
         if (card.address().isPresent()) {
             ReplicaInfo replica = ClusterFolder.replica(config, numbers.get(Role.REPLICA));
             if (!Address.of(replica).isSameAs(card.address().get())) {
                 throw differs("gives your replica the address " + Address.of(replica));
             }
-            if (!config.usig().map(usigs -> usigs.identity(replica.id())).equals(card.usig().map(Card.Usig::identity))
-                    || !config.usig().map(UsigConfig::settings).equals(card.usig().map(Card.Usig::settings))) {
+            if (!config.usig()
+                            .map(usigs -> usigs.identity(replica.id()))
+                            .equals(card.usig().map(Card.Usig::identity))
+                    || !config.usig()
+                            .map(UsigConfig::settings)
+                            .equals(card.usig().map(Card.Usig::settings))) {
                 throw differs("has another protocol, USIG or USIG setting for your replica");
             }
         }
@@ -143,9 +150,11 @@ public record Party(Path path) {
 
     private static Optional<Integer> number(ClusterConfig config, Role role, PublicKey key) {
         return switch (role) {
-            case REPLICA -> config.replicaWithKey(key).map(id -> config.replica(id).number());
+            case REPLICA ->
+                config.replicaWithKey(key).map(id -> config.replica(id).number());
             case CLIENT -> config.clientWithKey(key).map(ClientId::value);
-            case ADMIN -> Optional.of(config.administrators().keys().indexOf(key)).filter(place -> place >= 0);
+            case ADMIN ->
+                Optional.of(config.administrators().keys().indexOf(key)).filter(place -> place >= 0);
         };
     }
 

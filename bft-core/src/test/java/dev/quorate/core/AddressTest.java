@@ -35,7 +35,11 @@ class AddressTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(ClusterChange.of(config).moveReplica(moving, "FD23:0:0:0:0:0:0:10", 1)::next)
                 .withMessageContaining("that is the address of replica 0");
-        assertThat(ChangeText.lines(config, ClusterChange.of(config).moveReplica(moving, "fd23::10", 2).next()))
+        assertThat(ChangeText.lines(
+                        config,
+                        ClusterChange.of(config)
+                                .moveReplica(moving, "fd23::10", 2)
+                                .next()))
                 .containsExactly("replica 1 moves from [fd23::11]:1 to [fd23::10]:2");
     }
 }

@@ -70,7 +70,8 @@ class CardTest {
     @ParameterizedTest
     @MethodSource("savedFiles")
     void aCardSurvivesEditors(Function<String, byte[]> save) throws IOException {
-        assertThat(Card.load(Files.write(temporary.resolve("card"), save.apply(text)))).isEqualTo(card);
+        assertThat(Card.load(Files.write(temporary.resolve("card"), save.apply(text))))
+                .isEqualTo(card);
     }
 
     @ParameterizedTest
@@ -115,9 +116,17 @@ class CardTest {
 
     @Test
     void everyFieldIsSigned() {
-        Map<String, String> edits = Map.of("alpha", "alphb", ":17000", ":17001", "counter=log", "counter=volatile", "END-Q", "usig-evidence: 00\nEND-Q");
-        edits.forEach((before, after) ->
-                assertThatThrownBy(() -> Card.parse(text.replace(before, after))).hasMessageContaining("is wrong"));
+        Map<String, String> edits = Map.of(
+                "alpha",
+                "alphb",
+                ":17000",
+                ":17001",
+                "counter=log",
+                "counter=volatile",
+                "END-Q",
+                "usig-evidence: 00\nEND-Q");
+        edits.forEach((before, after) -> assertThatThrownBy(() -> Card.parse(text.replace(before, after)))
+                .hasMessageContaining("is wrong"));
     }
 
     @Test
@@ -137,11 +146,16 @@ class CardTest {
     void aRefusalNamesItsCause() throws IOException {
         assertThatThrownBy(() -> Card.parse(text.substring(0, 500))).hasMessageContaining("cut off");
         assertThatThrownBy(() -> Card.parse(text + text)).hasMessageContaining("several cards");
-        assertThatThrownBy(() -> Card.parse(text.replace("format: 1", "format: 2"))).hasMessageContaining("format 1");
-        assertThatThrownBy(() -> Card.parse(text.replace("name:", "name: a name:"))).hasMessageContaining("twice");
-        assertThatThrownBy(() -> Card.parse(text.replace("name:", "new: a name:"))).hasMessageContaining("[new]");
+        assertThatThrownBy(() -> Card.parse(text.replace("format: 1", "format: 2")))
+                .hasMessageContaining("format 1");
+        assertThatThrownBy(() -> Card.parse(text.replace("name:", "name: a name:")))
+                .hasMessageContaining("twice");
+        assertThatThrownBy(() -> Card.parse(text.replace("name:", "new: a name:")))
+                .hasMessageContaining("[new]");
         Path large = Files.writeString(temporary.resolve("large"), text + " ".repeat(CardText.MAX_BYTES));
-        assertThatThrownBy(() -> Card.load(large)).isInstanceOf(ConfigException.class).hasMessageContaining("large");
+        assertThatThrownBy(() -> Card.load(large))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("large");
     }
 
     @Test
@@ -156,11 +170,18 @@ class CardTest {
 
     @Test
     void aCardThatCannotBeMadeLeavesNothingBehind() {
-        assertThatThrownBy(() -> NewCard.named("a").replica(ADDRESS).usig("hmac", Map.of()).create(temporary))
+        assertThatThrownBy(() -> NewCard.named("a")
+                        .replica(ADDRESS)
+                        .usig("hmac", Map.of())
+                        .create(temporary))
                 .hasMessageContaining("share one secret");
-        assertThatThrownBy(() -> NewCard.named("a").replica(ADDRESS).usig("ed25519", Map.of("a", "b")).create(temporary))
+        assertThatThrownBy(() -> NewCard.named("a")
+                        .replica(ADDRESS)
+                        .usig("ed25519", Map.of("a", "b"))
+                        .create(temporary))
                 .hasMessageContaining("no setting");
-        assertThatThrownBy(() -> NewCard.named("../a").client().create(temporary)).hasMessageContaining("name");
+        assertThatThrownBy(() -> NewCard.named("../a").client().create(temporary))
+                .hasMessageContaining("name");
         assertThatThrownBy(() -> NewCard.named("a").replica(new Address("a", 0)).create(temporary))
                 .hasMessageContaining("port");
         assertThat(temporary).isEmptyDirectory();

@@ -61,7 +61,8 @@ class FoundingTest {
         assertThat(config.administrators().threshold()).isEqualTo(2);
         assertThat(config.clients()).hasSize(4).allMatch(ClientInfo::mayBackUp);
         assertThat(beta.numbers(config)).isEqualTo(Map.of(Role.REPLICA, 1, Role.CLIENT, 1, Role.ADMIN, 1));
-        assertThat(Founding.of(cards).threshold(3).config(temporary).clusterId()).isNotEqualTo(config.clusterId());
+        assertThat(Founding.of(cards).threshold(3).config(temporary).clusterId())
+                .isNotEqualTo(config.clusterId());
     }
 
     @Test
@@ -75,7 +76,9 @@ class FoundingTest {
         assertThat(folder.ownClient(folder.config())).isEqualTo(1);
         assertThat(folder.signers(folder.config())).hasSize(1);
         assertThat(folder.usigDirectory(1)).isNotEmptyDirectory();
-        Files.writeString(folder.configFile(), ClusterChange.of(folder.config()).fastReads(true).next().toYaml());
+        Files.writeString(
+                folder.configFile(),
+                ClusterChange.of(folder.config()).fastReads(true).next().toYaml());
         assertThatThrownBy(() -> beta.join(agreed)).hasMessageContaining("the fingerprint of");
         Files.delete(folder.firstStart(1)); // As the first start does.
         beta.join(agreed);
@@ -93,7 +96,8 @@ class FoundingTest {
 
         beta.join(agreed);
 
-        assertThat(List.of(folder.firstStart(1), folder.clientKey(1), folder.administratorKey(1))).allMatch(Files::exists);
+        assertThat(List.of(folder.firstStart(1), folder.clientKey(1), folder.administratorKey(1)))
+                .allMatch(Files::exists);
     }
 
     @Test
@@ -111,8 +115,17 @@ class FoundingTest {
         Fingerprint agreed = Founding.of(cards).write(beta.path());
         String yaml = Files.readString(folder.configFile());
         String administrator = cards.get(0).keys().get(Role.ADMIN).encoded().toHex();
-        String intruder = ClusterFolder.newKey(temporary.resolve("key")).encoded().toHex();
-        Map<String, String> edits = Map.of(administrator, intruder, "host:3", "evil:3", "threshold: 2", "threshold: 1", "#  window: 256", "  window: 512");
+        String intruder =
+                ClusterFolder.newKey(temporary.resolve("key")).encoded().toHex();
+        Map<String, String> edits = Map.of(
+                administrator,
+                intruder,
+                "host:3",
+                "evil:3",
+                "threshold: 2",
+                "threshold: 1",
+                "#  window: 256",
+                "  window: 512");
 
         for (Map.Entry<String, String> edit : edits.entrySet()) {
             Files.writeString(folder.configFile(), yaml.replace(edit.getKey(), edit.getValue()));
@@ -133,10 +146,15 @@ class FoundingTest {
         Card forged = party("beta", 2).card();
         for (Role role : Role.values()) {
             assertRefused(
-                    yaml.replace(own.keys().get(role).encoded().toHex(), forged.keys().get(role).encoded().toHex()),
+                    yaml.replace(
+                            own.keys().get(role).encoded().toHex(),
+                            forged.keys().get(role).encoded().toHex()),
                     "your " + role + " key");
         }
-        assertRefused(yaml.replace(usigOf(own).encode().toHex(), usigOf(forged).encode().toHex()), "USIG");
+        assertRefused(
+                yaml.replace(
+                        usigOf(own).encode().toHex(), usigOf(forged).encode().toHex()),
+                "USIG");
         assertRefused(yaml.replace("\"log\"", "\"volatile\""), "USIG setting");
         assertRefused(yaml.replace("host:2", "evil:2"), "evil:2");
     }
@@ -159,13 +177,16 @@ class FoundingTest {
         UsigIdentity noKey = new UsigIdentity("ed25519", 0, Bytes.wrap(new byte[3]), Bytes.EMPTY);
 
         assertRefused(party("beta", 4).card(), "two different cards have the name beta");
-        assertRefused(new Card("delta", own.keys(), delta.address(), delta.usig()), "beta and delta have a key in common");
-        assertRefused(new Card("delta", delta.keys(), own.address(), delta.usig()), "beta and delta have the same address");
+        assertRefused(
+                new Card("delta", own.keys(), delta.address(), delta.usig()), "beta and delta have a key in common");
+        assertRefused(
+                new Card("delta", delta.keys(), own.address(), delta.usig()), "beta and delta have the same address");
         assertRefused(withUsig(delta, own.usig().orElseThrow()), "beta and delta have the same USIG");
         assertRefused(withUsig(delta, null), "different protocols");
         assertRefused(withUsig(delta, new Card.Usig(usigOf(delta), Map.of(), Bytes.EMPTY)), "delta: its USIG is");
         assertRefused(withUsig(delta, new Card.Usig(noKey, SETTINGS, Bytes.EMPTY)), "the card of delta");
-        assertThatThrownBy(() -> Founding.of(cards).threshold(4).config(temporary)).hasMessageContaining("threshold");
+        assertThatThrownBy(() -> Founding.of(cards).threshold(4).config(temporary))
+                .hasMessageContaining("threshold");
     }
 
     private static Card withUsig(Card card, Card.Usig usig) {

@@ -2,9 +2,6 @@ package dev.quorate.crypto;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
-import java.util.Map;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -18,6 +15,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Files and directories that survive a loss of power, and that only their owner may read. */
 public final class PrivateFiles {
@@ -112,7 +112,8 @@ public final class PrivateFiles {
             // Contents first, and no links: the folder's owner must not be able to swap in another of root's files.
             for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
                 Map<String, Object> own = Files.readAttributes(each, "unix:uid,nlink,isDirectory", NOFOLLOW_LINKS);
-                if (own.get("uid").equals(ROOT) && (own.get("nlink").equals(1) || own.get("isDirectory").equals(true))) {
+                if (own.get("uid").equals(ROOT)
+                        && (own.get("nlink").equals(1) || own.get("isDirectory").equals(true))) {
                     Files.setAttribute(each, "unix:gid", folder.get("gid"), NOFOLLOW_LINKS);
                     Files.setAttribute(each, "unix:uid", folder.get("uid"), NOFOLLOW_LINKS);
                 }

@@ -57,18 +57,18 @@ public final class AdminsCommand implements Callable<Integer> {
             throw CliException.mistake(
                     "--admins has to be from 1 to " + Administrators.MAX_KEYS + ", and count each --key");
         }
-        options.carryOut(spec, draft -> draft.change().administrators(threshold, keys(draft, count)));
+        options.carryOut(spec, pending -> pending.change().administrators(threshold, keys(pending, count)));
         return 0;
     }
 
-    private List<PublicKey> keys(Draft draft, int count) throws IOException {
+    private List<PublicKey> keys(PendingChange pending, int count) throws IOException {
         List<PublicKey> keys = new ArrayList<>();
         for (Bytes key : madeElsewhere) {
-            keys.add(new PublicKey(draft.inForce().signatureScheme(), key));
+            keys.add(new PublicKey(pending.inForce().signatureScheme(), key));
         }
         while (keys.size() < count) {
-            Path file = draft.folder().newAdministratorKey();
-            keys.add(draft.newKey(file, null));
+            Path file = pending.folder().newAdministratorKey();
+            keys.add(pending.newKey(file, null));
             spec.commandLine().getOut().println("a new administrator's key: " + file);
         }
         spec.commandLine().getOut().println("all earlier keys stop counting");

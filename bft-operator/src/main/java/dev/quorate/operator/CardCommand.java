@@ -25,15 +25,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
-import java.util.stream.Stream;
 
 /** {@code card}: a party's keys, and the public card that names them. */
 @Command(
@@ -124,7 +124,10 @@ public final class CardCommand implements Callable<Integer> {
         } else {
             askForSignature(out, party.card());
         }
-        party.card().usig().flatMap(usig -> UsigChoice.warning(usig.identity().provider())).ifPresent(out::println);
+        party.card()
+                .usig()
+                .flatMap(usig -> UsigChoice.warning(usig.identity().provider()))
+                .ifPresent(out::println);
         return 0;
     }
 
@@ -180,10 +183,12 @@ public final class CardCommand implements Callable<Integer> {
     }
 
     private void askForSignature(PrintWriter out, Card card) throws IOException {
-        PrivateFiles.giveToFolderOwner(Files.write(bytesToSign(), card.bytesToSign().toArray()));
+        PrivateFiles.giveToFolderOwner(
+                Files.write(bytesToSign(), card.bytesToSign().toArray()));
         out.printf("The card is not complete until the administrator's key has signed it. With OpenSSL:%n");
         out.printf("  openssl pkeyutl -sign -rawin -inkey KEY -in %s -out SIGNATURE%n", Text.quote(bytesToSign()));
-        out.printf("  %s card %s --admin-signature SIGNATURE%n", Program.of(spec).startedAs(), Text.quote(path));
+        out.printf(
+                "  %s card %s --admin-signature SIGNATURE%n", Program.of(spec).startedAs(), Text.quote(path));
     }
 
     private Party complete(Party party) throws IOException {
@@ -200,7 +205,10 @@ public final class CardCommand implements Callable<Integer> {
     static final class RoleName implements ITypeConverter<Role> {
         @Override
         public Role convert(String text) {
-            return Stream.of(Role.values()).filter(role -> role.toString().equalsIgnoreCase(text.strip())).findFirst().orElseThrow(() -> new TypeConversionException("'" + text + "' is not replica, client or admin"));
+            return Stream.of(Role.values())
+                    .filter(role -> role.toString().equalsIgnoreCase(text.strip()))
+                    .findFirst()
+                    .orElseThrow(() -> new TypeConversionException("'" + text + "' is not replica, client or admin"));
         }
     }
 

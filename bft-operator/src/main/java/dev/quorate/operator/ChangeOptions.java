@@ -66,7 +66,7 @@ class ChangeOptions {
 
     /** Adds to a change what was typed. */
     interface Plan {
-        void add(Draft draft) throws IOException, InterruptedException;
+        void add(PendingChange pending) throws IOException, InterruptedException;
     }
 
     boolean isForced() {
@@ -81,18 +81,18 @@ class ChangeOptions {
     ClusterConfig carryOut(CommandSpec spec, Plan plan) throws IOException, InterruptedException {
         try (BftClient client = key.connect(key.config(spec));
                 FileChannel lock = FileChannel.open(key.path().resolve(LOCK), CREATE, WRITE)) {
-            Draft draft = begin(spec, client, lock);
-            ClusterConfig inForce = draft.inForce();
+            PendingChange pending = begin(spec, client, lock);
+            ClusterConfig inForce = pending.inForce();
             ChangeFile file = ChangeFile.in(folder(), inForce);
-            Thread ifInterrupted = new Thread(draft::discard);
+            Thread ifInterrupted = new Thread(pending::discard);
             Runtime.getRuntime().addShutdownHook(ifInterrupted);
             SignedChange signed;
             try {
-                plan.add(draft);
-                ClusterConfig next = draft.change().next();
-                check(spec, client, draft, next);
+                plan.add(pending);
+                ClusterConfig next = pending.change().next();
+                check(spec, client, pending, next);
                 if (dryRun) {
-                    draft.discard();
+                    pending.discard();
                     return inForce;
                 }
                 signed = SignedChange.of(inForce, next, folder().signers(inForce));
@@ -100,13 +100,13 @@ class ChangeOptions {
                     signed = file.add(signed);
                 }
             } catch (IllegalArgumentException e) {
-                draft.discard();
+                pending.discard();
                 throw CliException.mistake(e.getMessage(), e);
             } catch (IOException | ConfigException | CliException e) {
-                draft.discard();
+                pending.discard();
                 throw e;
             } finally {
-                draft.waiting().end();
+                pending.waiting().end();
                 Runtime.getRuntime().removeShutdownHook(ifInterrupted);
             }
             requireSignatures(spec, inForce, signed, file);
@@ -114,7 +114,7 @@ class ChangeOptions {
                 return carryOut(spec, client, signed);
             } catch (InvocationException e) {
                 if (e.reason() == Reason.REFUSED) {
-                    draft.discard();
+                    pending.discard();
                 }
                 throw e;
             }
@@ -126,43 +126,45 @@ class ChangeOptions {
         SignedChange signed = file.read();
         try (BftClient client = key.connect(key.config(spec));
                 FileChannel lock = FileChannel.open(key.path().resolve(LOCK), CREATE, WRITE)) {
-            Draft draft = begin(spec, client, lock);
+            PendingChange pending = begin(spec, client, lock);
             try {
-                check(spec, client, draft, file.next(signed, draft.inForce()));
+                check(spec, client, pending, file.next(signed, pending.inForce()));
             } finally {
-                draft.waiting().end();
+                pending.waiting().end();
             }
             if (dryRun) {
-                return draft.inForce();
+                return pending.inForce();
             }
-            requireSignatures(spec, draft.inForce(), signed, file);
+            requireSignatures(spec, pending.inForce(), signed, file);
             return carryOut(spec, client, signed);
         }
     }
 
     /** Asks the replicas. The folder learns of changes that it has missed, also of one whose command was interrupted. */
-    private Draft begin(CommandSpec spec, BftClient client, FileChannel lock) throws IOException, InterruptedException {
+    private PendingChange begin(CommandSpec spec, BftClient client, FileChannel lock)
+            throws IOException, InterruptedException {
         if (lock.tryLock() == null) {
             throw CliException.failure("nothing has been changed: another command is making a change in " + key.path());
         }
         Map<ReplicaId, ReplicaStatus> answers = StatusProbe.ask(client, ANSWERS);
         ClusterConfig inForce = client.cluster();
         folder().keep(inForce);
-        return new Draft(folder(), inForce, answers, ClusterChange.of(inForce), new ArrayList<>(), new Waiting(spec));
+        return new PendingChange(
+                folder(), inForce, answers, ClusterChange.of(inForce), new ArrayList<>(), new Waiting(spec));
     }
 
-    private void check(CommandSpec spec, BftClient client, Draft draft, ClusterConfig next)
+    private void check(CommandSpec spec, BftClient client, PendingChange pending, ClusterConfig next)
             throws IOException, InterruptedException {
         Program.of(spec).requireSuitable(next);
-        Outlook outlook = new Outlook(draft.inForce(), next);
-        outlook.say(spec.commandLine().getOut());
-        outlook.warnOfAbsent(spec.commandLine().getOut(), draft.answers());
-        outlook.requireTolerance(draft.answers(), isForced());
+        ChangePreflight preflight = new ChangePreflight(pending.inForce(), next);
+        preflight.say(spec.commandLine().getOut());
+        preflight.warnOfAbsent(spec.commandLine().getOut(), pending.answers());
+        preflight.requireTolerance(pending.answers(), isForced());
         if (!isForced()) {
-            outlook.requireNextKeys(folder(), key.client(draft.inForce()));
+            preflight.requireNextKeys(folder(), key.client(pending.inForce()));
         }
-        outlook.awaitQuorum(
-                client, draft.answers(), isForced() ? List.of() : outlook.atRisk(folder()), draft.waiting());
+        preflight.awaitQuorum(
+                client, pending.answers(), isForced() ? List.of() : preflight.atRisk(folder()), pending.waiting());
     }
 
     private static boolean isComplete(SignedChange signed, ClusterConfig inForce) {

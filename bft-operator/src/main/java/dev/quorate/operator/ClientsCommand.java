@@ -67,28 +67,28 @@ public final class ClientsCommand implements Callable<Integer> {
             if (key != null && numbers.size() > 1) {
                 throw CliException.mistake("--key is for one client");
             }
-            options.carryOut(spec, draft -> {
-                for (int number : numbers.isEmpty() ? List.of(next(draft)) : numbers) {
-                    if (draft.inForce().clientNumbered(number).isPresent()) {
+            options.carryOut(spec, pending -> {
+                for (int number : numbers.isEmpty() ? List.of(next(pending)) : numbers) {
+                    if (pending.inForce().clientNumbered(number).isPresent()) {
                         throw CliException.mistake("there is a client " + number + " already");
                     }
-                    draft.change()
+                    pending.change()
                             .addClient(
                                     new ClientId(number),
-                                    draft.newKey(draft.folder().clientKey(number), key));
+                                    pending.newKey(pending.folder().clientKey(number), key));
                 }
             });
             return 0;
         }
 
         /** The key of a client that was revoked may still be here, where the new one would go. */
-        private int next(Draft draft) {
-            int number = draft.inForce().clients().stream()
+        private int next(PendingChange pending) {
+            int number = pending.inForce().clients().stream()
                             .mapToInt(client -> client.id().value())
                             .max()
                             .orElse(-1)
                     + 1;
-            while (key == null && Files.exists(draft.folder().clientKey(number))) {
+            while (key == null && Files.exists(pending.folder().clientKey(number))) {
                 number++;
             }
             return number;
@@ -110,7 +110,7 @@ public final class ClientsCommand implements Callable<Integer> {
         @Override
         public Integer call() throws IOException, InterruptedException {
             options.carryOut(
-                    spec, draft -> numbers.forEach(number -> draft.change().removeClient(new ClientId(number))));
+                    spec, pending -> numbers.forEach(number -> pending.change().removeClient(new ClientId(number))));
             return 0;
         }
     }

@@ -62,7 +62,9 @@ record ClusterSummary(ClusterConfig config, Path folder, List<Card> cards) {
                 .map(card -> " (" + card.name() + ")")
                 .findFirst()
                 .orElse("");
-        out.println("%-10s %s%s %s".formatted(member, key.encoded().toHex(), owner, more).stripTrailing());
+        out.println("%-10s %s%s %s"
+                .formatted(member, key.encoded().toHex(), owner, more)
+                .stripTrailing());
     }
 
     private void printSettings(PrintWriter out) throws IOException {

@@ -1,10 +1,10 @@
 package dev.quorate.operator;
 
-import dev.quorate.core.Versions;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
@@ -32,7 +32,12 @@ import picocli.CommandLine.Spec;
 /**
  * {@code init}: keys and a configuration for a new cluster. A program whose service has something to add to them extends this.
  */
-@Command(name = "init", description = {"Make the keys and the configuration of a new cluster on this machine, to try things out.", "Parties that keep their keys to themselves use 'card' and 'found' instead."})
+@Command(
+        name = "init",
+        description = {
+            "Make the keys and the configuration of a new cluster on this machine, to try things out.",
+            "Parties that keep their keys to themselves use 'card' and 'found' instead."
+        })
 public class InitCommand implements Callable<Integer> {
     private static final int MAX_CLIENT_KEYS = 10_000;
     private static final int MAX_ADMINISTRATORS = 100;

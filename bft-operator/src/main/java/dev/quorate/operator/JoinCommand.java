@@ -51,7 +51,8 @@ public final class JoinCommand implements Callable<Integer> {
         out.println("The fingerprint matches. " + MembersCommand.summary(config) + ".");
         out.println("A change needs " + ChangeText.signatures(config) + ".");
         for (Role role : Role.values()) {
-            folder.numbersOfKeys(role).forEach(number -> out.println("This folder has the key of " + role + " " + number + "."));
+            folder.numbersOfKeys(role)
+                    .forEach(number -> out.println("This folder has the key of " + role + " " + number + "."));
         }
     }
 }

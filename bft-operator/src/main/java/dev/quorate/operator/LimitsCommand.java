@@ -58,7 +58,7 @@ public final class LimitsCommand implements Callable<Integer> {
         public Integer call() throws IOException, InterruptedException {
             options.carryOut(
                     spec,
-                    draft -> values.forEach((name, value) -> draft.change().limit(named(name), value)));
+                    pending -> values.forEach((name, value) -> pending.change().limit(named(name), value)));
             return 0;
         }
 

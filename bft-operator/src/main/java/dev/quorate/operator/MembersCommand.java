@@ -96,24 +96,24 @@ public final class MembersCommand implements Callable<Integer> {
         private int number;
 
         /** Chooses its number, and makes its files. Returns its key. */
-        private PublicKey prepare(Draft draft) throws IOException, InterruptedException {
-            number = newNumber(draft.folder(), draft.inForce(), key == null);
-            PublicKey made = draft.newKey(draft.folder().replicaKey(number), key);
+        private PublicKey prepare(PendingChange pending) throws IOException, InterruptedException {
+            number = newNumber(pending.folder(), pending.inForce(), key == null);
+            PublicKey made = pending.newKey(pending.folder().replicaKey(number), key);
             if (key == null) {
-                draft.folder().neverStarted(number);
-                draft.made().add(draft.folder().firstStart(number));
+                pending.folder().neverStarted(number);
+                pending.made().add(pending.folder().firstStart(number));
             }
-            if (draft.inForce().usig().isPresent()) {
-                prepareUsig(draft, UsigChoice.of(draft.inForce().usig().get()));
+            if (pending.inForce().usig().isPresent()) {
+                prepareUsig(pending, UsigChoice.of(pending.inForce().usig().get()));
             }
             return made;
         }
 
-        private void prepareUsig(Draft draft, UsigChoice choice) throws IOException, InterruptedException {
+        private void prepareUsig(PendingChange pending, UsigChoice choice) throws IOException, InterruptedException {
             if (usig != null) {
-                draft.change().usig(number, UsigIdentity.decode(usig));
+                pending.change().usig(number, UsigIdentity.decode(usig));
             } else if (key == null) {
-                NewUsigs.make(draft, number, choice);
+                NewUsigs.make(pending, number, choice);
             } else {
                 throw CliException.mistake("replica " + number + " needs a trusted counter, too: make it where its key"
                         + " is, with 'keys usig', and give what that shows with --identity");
@@ -153,9 +153,9 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            ClusterConfig next = options.carryOut(spec, draft -> {
-                PublicKey key = newcomer.prepare(draft);
-                draft.change().addReplica(newcomer.number, address.host(), address.port(), key);
+            ClusterConfig next = options.carryOut(spec, pending -> {
+                PublicKey key = newcomer.prepare(pending);
+                pending.change().addReplica(newcomer.number, address.host(), address.port(), key);
             });
             newcomer.sayHowToStart(spec, options, next);
             return 0;
@@ -176,7 +176,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            options.carryOut(spec, draft -> draft.change().removeReplica(draft.idOf(number)));
+            options.carryOut(spec, pending -> pending.change().removeReplica(pending.idOf(number)));
             return 0;
         }
     }
@@ -207,10 +207,10 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            ClusterConfig next = options.carryOut(spec, draft -> {
-                ReplicaId place = draft.idOf(leaving);
-                PublicKey key = newcomer.prepare(draft);
-                draft.change().replaceReplica(place, newcomer.number, address.host(), address.port(), key);
+            ClusterConfig next = options.carryOut(spec, pending -> {
+                ReplicaId place = pending.idOf(leaving);
+                PublicKey key = newcomer.prepare(pending);
+                pending.change().replaceReplica(place, newcomer.number, address.host(), address.port(), key);
             });
             newcomer.sayHowToStart(spec, options, next);
             return 0;
@@ -245,7 +245,8 @@ public final class MembersCommand implements Callable<Integer> {
         @Override
         public Integer call() throws IOException, InterruptedException {
             options.carryOut(
-                    spec, draft -> draft.change().moveReplica(draft.idOf(number), address.host(), address.port()));
+                    spec,
+                    pending -> pending.change().moveReplica(pending.idOf(number), address.host(), address.port()));
             return 0;
         }
     }

@@ -30,13 +30,13 @@ final class NewUsigs {
     private NewUsigs() {}
 
     /** Makes those of a cluster that has none, or of some of its replicas, and adds them to the change. */
-    static void makeAll(Draft draft, List<Integer> replicas, UsigChoice choice)
+    static void makeAll(PendingChange pending, List<Integer> replicas, UsigChoice choice)
             throws IOException, InterruptedException {
-        ClusterFolder folder = draft.folder();
+        ClusterFolder folder = pending.folder();
         boolean areFirst = replicas.stream().noneMatch(number -> Files.exists(folder.usigDirectory(number)));
         if (areFirst) {
             for (int number : replicas) {
-                note(draft, number);
+                note(pending, number);
             }
             // They may have something in common, which is made only here.
             choice.find()
@@ -45,20 +45,20 @@ final class NewUsigs {
                             .toList());
         }
         for (int number : replicas) {
-            make(draft, number, choice);
+            make(pending, number, choice);
         }
     }
 
     /** Makes that of one replica, and adds it to the change. */
-    static void make(Draft draft, int replica, UsigChoice choice) throws IOException, InterruptedException {
-        note(draft, replica);
+    static void make(PendingChange pending, int replica, UsigChoice choice) throws IOException, InterruptedException {
+        note(pending, replica);
         while (true) {
             try {
-                draft.change().usig(replica, make(draft.folder(), draft.inForce(), replica, choice));
+                pending.change().usig(replica, make(pending.folder(), pending.inForce(), replica, choice));
                 return;
             } catch (UsigStateException e) {
                 // A replica that is behind may still use the counter that it had before.
-                if (e.reason() != Reason.IN_USE || !draft.waiting().pause(e.getMessage())) {
+                if (e.reason() != Reason.IN_USE || !pending.waiting().pause(e.getMessage())) {
                     throw e;
                 }
             }
@@ -66,10 +66,10 @@ final class NewUsigs {
     }
 
     /** What is made now is of no use if nothing comes of the change. */
-    private static void note(Draft draft, int replica) throws IOException {
-        Path directory = draft.folder().usigDirectory(replica);
-        if (madeBefore(directory, draft.inForce()).isEmpty()) {
-            draft.made().add(Files.exists(directory) ? directory.resolve(MADE_FOR) : directory);
+    private static void note(PendingChange pending, int replica) throws IOException {
+        Path directory = pending.folder().usigDirectory(replica);
+        if (madeBefore(directory, pending.inForce()).isEmpty()) {
+            pending.made().add(Files.exists(directory) ? directory.resolve(MADE_FOR) : directory);
         }
     }
 

@@ -47,7 +47,8 @@ final class OutsideSigner {
         String refusal = file + " is not a signature: it needs " + length + " bytes, raw, in hexadecimal or in Base64";
         try {
             String text = TextFiles.read(file, MAX_BYTES);
-            return hex(text).or(() -> base64(text))
+            return hex(text)
+                    .or(() -> base64(text))
                     .filter(signature -> signature.length() == length)
                     .orElseThrow(() -> CliException.mistake(refusal));
         } catch (TextFiles.NotTextException e) {

@@ -62,7 +62,7 @@ public final class ProtocolCommand implements Callable<Integer> {
             show(FolderToShow.inForce(options.folder()));
         } else {
             Optional<UsigChoice> choice = usigs.choice(wanted);
-            options.carryOut(spec, draft -> plan(draft, choice));
+            options.carryOut(spec, pending -> plan(pending, choice));
         }
         return 0;
     }
@@ -74,8 +74,8 @@ public final class ProtocolCommand implements Callable<Integer> {
         config.usig().flatMap(usig -> UsigChoice.warning(usig.provider())).ifPresent(out::println);
     }
 
-    private void plan(Draft draft, Optional<UsigChoice> choice) throws IOException, InterruptedException {
-        ClusterConfig inForce = draft.inForce();
+    private void plan(PendingChange pending, Optional<UsigChoice> choice) throws IOException, InterruptedException {
+        ClusterConfig inForce = pending.inForce();
         if (inForce.protocol() == wanted) {
             return;
         }
@@ -86,44 +86,44 @@ public final class ProtocolCommand implements Callable<Integer> {
                     + Program.of(spec).startedAs() + " members add'");
         }
         if (choice.isEmpty()) {
-            draft.change().toPbft();
+            pending.change().toPbft();
         } else {
-            toMinBft(draft, choice.get());
+            toMinBft(pending, choice.get());
         }
     }
 
-    private void toMinBft(Draft draft, UsigChoice choice) throws IOException, InterruptedException {
+    private void toMinBft(PendingChange pending, UsigChoice choice) throws IOException, InterruptedException {
         if (choice.needsSyncedStore()) {
-            requireSyncedStores(draft);
+            requireSyncedStores(pending);
         }
-        List<Integer> here = draft.inForce().replicas().stream()
+        List<Integer> here = pending.inForce().replicas().stream()
                 .map(ReplicaInfo::number)
                 .filter(number -> !identities.containsKey(number))
                 .toList();
         for (int number : here) {
-            requireFiles(draft, number);
+            requireFiles(pending, number);
         }
         UsigChoice.warning(choice.provider()).ifPresent(spec.commandLine().getOut()::println);
-        draft.change().toMinBft(choice.provider(), choice.settings());
-        NewUsigs.makeAll(draft, here, choice);
+        pending.change().toMinBft(choice.provider(), choice.settings());
+        NewUsigs.makeAll(pending, here, choice);
         identities.forEach(
-                (number, identity) -> draft.change().usig(number, UsigIdentity.decode(Bytes.fromHex(identity))));
+                (number, identity) -> pending.change().usig(number, UsigIdentity.decode(Bytes.fromHex(identity))));
     }
 
     /** A replica that cannot keep its counter would stop as soon as the change is in force. */
-    private static void requireSyncedStores(Draft draft) {
-        draft.answers().forEach((id, status) -> {
+    private static void requireSyncedStores(PendingChange pending) {
+        pending.answers().forEach((id, status) -> {
             if (!status.durability().equals(Optional.of(Durability.SYNC))) {
                 throw CliException.mistake("nothing has been changed: the store of replica "
-                        + draft.inForce().replica(id).number()
+                        + pending.inForce().replica(id).number()
                         + " is not synced, and its trusted counter would be there; start it with another durability,"
                         + " or use --counter synced");
             }
         });
     }
 
-    private void requireFiles(Draft draft, int number) {
-        if (!draft.runsHere(number) && !options.isForced()) {
+    private void requireFiles(PendingChange pending, int number) {
+        if (!pending.runsHere(number) && !options.isForced()) {
             String program = Program.of(spec).startedAs();
             throw CliException.mistake("the store of replica " + number + " is not here: on its machine, run '"
                     + program + " keys usig " + Text.quote(options.folder().path()) + " " + number

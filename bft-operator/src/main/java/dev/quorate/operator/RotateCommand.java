@@ -91,14 +91,14 @@ final class RotateCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void planStep(Draft draft) throws IOException {
+    private void planStep(PendingChange pending) throws IOException {
         if (steps == null) {
-            ClusterConfig inForce = draft.inForce();
-            boolean signsAlone = draft.folder().signers(inForce).size() >= SignedChange.needed(inForce);
-            steps = new ArrayDeque<>(signsAlone ? inSteps(members(draft), inForce.f()) : List.of(members(draft)));
+            ClusterConfig inForce = pending.inForce();
+            boolean signsAlone = pending.folder().signers(inForce).size() >= SignedChange.needed(inForce);
+            steps = new ArrayDeque<>(signsAlone ? inSteps(members(pending), inForce.f()) : List.of(members(pending)));
         }
         for (Member member : steps.remove()) {
-            rotate(draft, member);
+            rotate(pending, member);
         }
     }
 
@@ -124,11 +124,11 @@ final class RotateCommand implements Callable<Integer> {
     }
 
     /** All that were named. Whatever is wrong with one is found before the first step. */
-    private List<Member> members(Draft draft) {
+    private List<Member> members(PendingChange pending) {
         List<Member> members = new ArrayList<>();
         if (names.equals(List.of("all"))) {
-            draft.inForce().replicas().forEach(replica -> members.add(new Member(true, replica.number())));
-            draft.inForce()
+            pending.inForce().replicas().forEach(replica -> members.add(new Member(true, replica.number())));
+            pending.inForce()
                     .clients()
                     .forEach(client -> members.add(new Member(false, client.id().value())));
         } else {
@@ -136,46 +136,47 @@ final class RotateCommand implements Callable<Integer> {
         }
         for (Member member : members) {
             if (member.isReplica()) {
-                ClusterFolder.replica(draft.inForce(), member.number());
+                ClusterFolder.replica(pending.inForce(), member.number());
             } else {
-                client(draft.inForce(), member.number());
+                client(pending.inForce(), member.number());
             }
             if (key == null) {
-                requireHere(draft, member);
+                requireHere(pending, member);
             }
         }
         return members;
     }
 
-    private void requireHere(Draft draft, Member member) {
-        Path file = member.file(draft.folder());
+    private void requireHere(PendingChange pending, Member member) {
+        Path file = member.file(pending.folder());
         String advice = "on the member's machine, run '%s keys new %s.next', and give what it shows with --key"
                 .formatted(Program.of(spec).startedAs(), Text.quote(file));
         if (!Files.exists(file)) {
             throw CliException.mistake(file + " is not here: " + advice);
         }
-        if (member.isReplica() && !draft.runsHere(member.number()) && !options.isForced()) {
+        if (member.isReplica() && !pending.runsHere(member.number()) && !options.isForced()) {
             throw CliException.mistake("replica " + member.number() + " has no store here: " + advice
                     + "; if it uses this folder all the same, use --force");
         }
     }
 
-    private void rotate(Draft draft, Member member) throws IOException {
-        PublicKey next = nextKey(draft, ClusterFolder.next(member.file(draft.folder())));
+    private void rotate(PendingChange pending, Member member) throws IOException {
+        PublicKey next = nextKey(pending, ClusterFolder.next(member.file(pending.folder())));
         if (member.isReplica()) {
-            draft.change().replicaKey(draft.idOf(member.number()), next);
+            pending.change().replicaKey(pending.idOf(member.number()), next);
         } else {
-            draft.change().clientKey(client(draft.inForce(), member.number()).id(), next);
+            pending.change()
+                    .clientKey(client(pending.inForce(), member.number()).id(), next);
         }
     }
 
     /** A key that is there already stays: a change that was interrupted or waits for signatures may need it. */
-    private PublicKey nextKey(Draft draft, Path file) throws IOException {
+    private PublicKey nextKey(PendingChange pending, Path file) throws IOException {
         if (key != null || !Files.exists(file)) {
-            return draft.newKey(file, key);
+            return pending.newKey(file, key);
         }
         spec.commandLine().getOut().println(file + " was made earlier; if somebody may have copied it, rotate again");
-        return ClusterFolder.publicKey(file, draft.inForce().signatureScheme());
+        return ClusterFolder.publicKey(file, pending.inForce().signatureScheme());
     }
 
     private static ClientInfo client(ClusterConfig inForce, int number) {

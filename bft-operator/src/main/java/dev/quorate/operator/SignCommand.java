@@ -43,7 +43,7 @@ public final class SignCommand implements Callable<Integer> {
         SignedChange change = waiting.read();
         ClusterConfig next = waiting.next(change, inForce);
         PrintWriter out = spec.commandLine().getOut();
-        new Outlook(inForce, next).say(out);
+        new ChangePreflight(inForce, next).say(out);
         ChangeText.newKeys(inForce, next).forEach(out::println);
         if (!dryRun) {
             SignedChange more = waiting.add(change.signedBy(inForce, folder.signers(inForce)));

@@ -1,8 +1,8 @@
 package dev.quorate.operator.cli;
 
 import dev.quorate.core.ClusterFolder;
-import java.io.IOException;
 import dev.quorate.crypto.PrivateFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;
 
@@ -11,7 +11,11 @@ public final class ReplicaChoice {
     @Parameters(index = "0", paramLabel = "DIR", description = "The folder with cluster.yaml and your keys.")
     private Path path;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "The replica's number (default: the only one whose key is in DIR).")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "ID",
+            description = "The replica's number (default: the only one whose key is in DIR).")
     private Integer id;
 
     /** The folder of the cluster. */

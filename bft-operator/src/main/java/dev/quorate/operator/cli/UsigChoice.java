@@ -67,7 +67,8 @@ public record UsigChoice(String provider, Map<String, String> settings) {
     /** What operators have to know of a provider whose counter is in the replica's process. */
     public static Optional<String> warning(String provider) {
         return SOFTWARE.contains(provider)
-                ? Optional.of("The trusted counters are software: they guard against crashes, not against a replica that is taken over.")
+                ? Optional.of(
+                        "The trusted counters are software: they guard against crashes, not against a replica that is taken over.")
                 : Optional.empty();
     }
 

@@ -1,12 +1,12 @@
 package dev.quorate.sample.kv.cli;
 
-import dev.quorate.operator.JoinCommand;
-import dev.quorate.operator.FingerprintCommand;
-import dev.quorate.operator.CardCommand;
 import dev.quorate.operator.AdminsCommand;
 import dev.quorate.operator.ApplyCommand;
+import dev.quorate.operator.CardCommand;
 import dev.quorate.operator.ClientsCommand;
 import dev.quorate.operator.DashCommand;
+import dev.quorate.operator.FingerprintCommand;
+import dev.quorate.operator.JoinCommand;
 import dev.quorate.operator.KeysCommand;
 import dev.quorate.operator.LimitsCommand;
 import dev.quorate.operator.MembersCommand;

@@ -1,12 +1,10 @@
 package dev.quorate.sample.kv.cli;
 
-import dev.quorate.operator.cli.FingerprintArgument;
-import dev.quorate.operator.JoinCommand;
-import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaStatus;
@@ -17,8 +15,10 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.monitor.ReplicaEndpoint;
+import dev.quorate.operator.JoinCommand;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
+import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.HttpAddress;
 import dev.quorate.operator.cli.ReplicaChoice;
 import dev.quorate.operator.cli.Text;
@@ -57,7 +57,11 @@ final class ReplicaCommand implements Callable<Integer> {
     @Mixin
     private ReplicaChoice choice;
 
-    @Option(names = "--fingerprint", paramLabel = "X", converter = FingerprintArgument.class, description = FingerprintArgument.DESCRIPTION)
+    @Option(
+            names = "--fingerprint",
+            paramLabel = "X",
+            converter = FingerprintArgument.class,
+            description = FingerprintArgument.DESCRIPTION)
     private Fingerprint fingerprint;
 
     @Option(

@@ -49,7 +49,8 @@ final class ShellCommand implements Callable<Integer> {
                 // Without JLine's native code, for which newer versions of Java want a permission.
                 Terminal terminal =
                         TerminalBuilder.builder().provider("exec").dumb(true).build()) {
-            Shell shell = new Shell(key.path(), key.client(config), new ClientKey.Shared(config, bft), spec.commandLine());
+            Shell shell =
+                    new Shell(key.path(), key.client(config), new ClientKey.Shared(config, bft), spec.commandLine());
             return terminal.getType().startsWith(Terminal.TYPE_DUMB)
                     ? runScript(shell)
                     : runDialogue(shell, terminal, new KvClient(bft));

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** What a change means for a cluster: what its operator has to know, and whether enough replicas will work afterwards. */
-record Outlook(ClusterConfig inForce, ClusterConfig next) {
+record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
     /** Says what will happen. */
     void say(PrintWriter out) {
         List<String> lines = ChangeText.lines(inForce, next);

@@ -1,12 +1,12 @@
 package dev.quorate.operator;
 
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param answers of the replicas that run
  * @param made files and folders that are of no use if nothing comes of it
  */
-record Draft(
+record PendingChange(
         ClusterFolder folder,
         ClusterConfig inForce,
         Map<ReplicaId, ReplicaStatus> answers,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class OutlookTest {
+class ChangePreflightTest {
     @TempDir
     private Path temporary;
 
@@ -67,7 +67,7 @@ class OutlookTest {
 
     private static String said(ClusterChange change) {
         StringWriter out = new StringWriter();
-        new Outlook(change.inForce(), change.next()).say(new PrintWriter(out, true));
+        new ChangePreflight(change.inForce(), change.next()).say(new PrintWriter(out, true));
         return out.toString();
     }
 }
