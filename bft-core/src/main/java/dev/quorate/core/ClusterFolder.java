@@ -195,7 +195,7 @@ public record ClusterFolder(Path path) {
             return new ReplicaInfo(id, parsed.host(), parsed.port(), key);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(
-                    "'" + address + "' has to be a host and a port, such as 10.0.0.7:17000 or [fd00::7]:17000", e);
+                    "'" + address + "' has to be a host and a port, such as 10.0.0.7:17000", e);
         }
     }
 
