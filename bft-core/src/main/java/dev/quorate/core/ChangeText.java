@@ -115,6 +115,9 @@ public final class ChangeText {
         if (before.level() != next.level()) {
             lines.add("the level is " + next.level() + " instead of " + before.level()
                     + ": releases that do not speak it cannot come back");
+            if (before.level() == 1) {
+                lines.add("clients whose release is from before levels stop working");
+            }
         }
         if (before.service() != next.service()) {
             lines.add("the service migrates from version " + before.service() + " to " + next.service()

@@ -94,6 +94,9 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
      * @param writer tells those apart that do it at the same time
      */
     static void write(ClusterFolder folder, ClusterConfig inForce, String writer) throws IOException {
+        if (inForce.versions().isOfLaterRelease()) {
+            return; // The file would lack the keys that this release does not know.
+        }
         String yaml = inForce.toYaml();
         // Many clients may do this while they wait for the same thread, and parsing takes far longer than comparing.
         boolean isThere = Arrays.equals(Files.readAllBytes(folder.configFile()), yaml.getBytes(StandardCharsets.UTF_8));

@@ -54,6 +54,12 @@ public abstract class MapService implements ReplicatedService {
         return false;
     }
 
+    /**
+     * Converts the map, as {@link ReplicatedService#migrateToVersion} describes. Unlike an operation, this may write any number of
+     * entries, and needs no more heap for that.
+     */
+    protected void migrateToVersion(int version, StateMap state) throws Exception {}
+
     /** The present state, read-only: for the methods of a {@link PredictingService}, and for tests. */
     public final StateMap state() {
         return map.view();
@@ -88,6 +94,12 @@ public abstract class MapService implements ReplicatedService {
     @Override
     public ReadResult read(Operation operation) throws Exception {
         return read(operation, state());
+    }
+
+    /** Runs {@link #migrateToVersion(int, StateMap)}. */
+    @Override
+    public final void migrateToVersion(int version) throws Exception {
+        map.migrate(state -> migrateToVersion(version, state));
     }
 
     /** Writes the fields and every entry, for tests and for services that wrap this one. A replica does not call it. */

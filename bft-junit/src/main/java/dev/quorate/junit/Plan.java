@@ -3,6 +3,7 @@ package dev.quorate.junit;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.ObjIntConsumer;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
 record Plan(
         Supplier<? extends ReplicatedService> service,
         Choices choices,
+        Versions versions,
         int replicas,
         int clients,
         int administrators,

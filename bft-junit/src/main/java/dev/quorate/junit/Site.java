@@ -40,6 +40,9 @@ final class Site {
                 .limit(plan.replicas())
                 .toList();
         ClusterFolder.create(folder.path(), plan.choices(), addresses, plan.clients());
+        Files.writeString(
+                folder.configFile(),
+                folder.config().withVersions(plan.versions()).toYaml());
         if (plan.administrators() > 0) {
             folder.addAdministrators(plan.administrators(), plan.administrators());
         }
@@ -61,7 +64,8 @@ final class Site {
                 old.fastReads(),
                 old.usig(),
                 old.administrators(),
-                old.epoch());
+                old.epoch(),
+                old.versions());
         Files.writeString(folder.configFile(), config.toYaml());
         return this;
     }

@@ -205,6 +205,19 @@ public final class TestCluster
         startAll(version);
     }
 
+    /**
+     * Gives one replica after the other new code, as an operator does without stopping the cluster. The code must act like the old
+     * one until the test {@linkplain ClusterChange#raiseServiceVersion raises the version}.
+     */
+    public void upgradeInTurn(Supplier<? extends ReplicatedService> code) {
+        parts().replicas.use(Objects.requireNonNull(code));
+        for (ClusterConfig.ReplicaInfo replica : config().replicas()) {
+            awaitCaughtUp();
+            restart(replica.number());
+        }
+        awaitCaughtUp();
+    }
+
     // --- waiting
 
     /** Waits until each replica that runs and is not isolated has executed all that any replica has executed so far. */

@@ -6,6 +6,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +20,7 @@ public final class TestClusterBuilder {
     private Choices choices = Choices.of(Protocol.PBFT)
             .withLimits(Limits.defaults().with(Limit.CLIENT_TIMEOUT, (int) Replicas.LONGEST_WAIT.toMillis()));
     private Optional<Integer> replicas = Optional.empty();
+    private Versions versions = Versions.newest();
     private int clients = 4;
     private int administrators = 1;
     private Optional<Path> folder = Optional.empty();
@@ -70,6 +72,12 @@ public final class TestClusterBuilder {
         return choices(old -> old.withFastReads(allowed));
     }
 
+    /** The level and the service version at which a new cluster begins. Default: the newest level, and version 0. */
+    public TestClusterBuilder versions(Versions first) {
+        versions = Objects.requireNonNull(first);
+        return this;
+    }
+
     /** Changes any other choice for a new cluster, such as its signature scheme. */
     public TestClusterBuilder choices(UnaryOperator<Choices> change) {
         choices = Objects.requireNonNull(change.apply(choices));
@@ -103,7 +111,7 @@ public final class TestClusterBuilder {
     public TestCluster build() {
         int count = replicas.orElse(choices.protocol() == Protocol.PBFT ? 4 : 3);
         return new TestCluster(
-                new Plan(service, choices, count, clients, administrators, folder, options, startsReplicas));
+                new Plan(service, choices, versions, count, clients, administrators, folder, options, startsReplicas));
     }
 
     /** A cluster that is open already. The caller closes it. */

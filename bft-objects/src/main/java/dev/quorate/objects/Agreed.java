@@ -40,6 +40,11 @@ public interface Agreed {
     /** The client that called. */
     ClientId client();
 
+    /** The version of the service that is in force: see {@link ObjectService#serviceVersions}. */
+    default int serviceVersion() {
+        return 0;
+    }
+
     /**
      * What {@link ObjectService#predicting} predicted for this call; empty if that failed.
      *

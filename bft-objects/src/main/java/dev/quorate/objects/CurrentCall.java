@@ -44,6 +44,11 @@ final class CurrentCall implements Agreed {
     }
 
     @Override
+    public int serviceVersion() {
+        return present().serviceVersion();
+    }
+
+    @Override
     public <P> Optional<P> prediction(Class<P> type) {
         Bytes prediction = ordered().prediction();
         return prediction.isEmpty()

@@ -7,6 +7,7 @@ import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.evolution.Migrating;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
@@ -96,11 +97,23 @@ final class HostedObject {
             hasServedFastReads = true;
             return invocation.call();
         }
+        undoFastReads();
+        return ordered(call, invocation);
+    }
+
+    private void undoFastReads() {
         if (hasServedFastReads && !state.isUnchanged()) {
             renew(); // A read has changed the fields in spite of its annotation, and perhaps at this replica only.
         }
         hasServedFastReads = false;
-        return ordered(call, invocation);
+    }
+
+    /** Lets the object convert its state, if it does. {@link #keep()} must follow. */
+    void migrate(int version) throws Exception {
+        undoFastReads();
+        if (state.object() instanceof Migrating object) {
+            object.migrateToVersion(version);
+        }
     }
 
     private byte[] checkedRead(Call call, Callable<byte[]> invocation) throws Exception {
@@ -136,14 +149,17 @@ final class HostedObject {
 
     /** Takes the plain fields as the last good state, or rolls back and throws if they could not be restored. */
     private void keep(Call call) {
-        boolean isReplaced;
         try {
-            isReplaced = state.settle();
+            keep();
         } catch (RuntimeException | Error e) {
             undo(call);
             throw e;
         }
-        if (isReplaced && fields.mayCacheElements()) {
+    }
+
+    /** The same without the rollback. */
+    void keep() {
+        if (state.settle() && fields.mayCacheElements()) {
             renew(); // Otherwise a cache would go on using elements that are no longer in the state.
         }
     }

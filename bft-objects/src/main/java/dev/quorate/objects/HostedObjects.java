@@ -43,6 +43,8 @@ final class HostedObjects {
     /** When anything may have changed last. */
     private SequenceNumber lastChanged = SequenceNumber.ZERO;
 
+    private int oldestVersion;
+    private int newestVersion;
     private boolean isMapInUse;
     private boolean isSimulated;
 
@@ -98,7 +100,7 @@ final class HostedObjects {
     // --- calls
 
     byte[] execute(Operation operation, StateMap state) throws Exception {
-        Call call = methods.read(operation.bytes());
+        Call call = methods.in(operation.serviceVersion()).read(operation.bytes());
         if (!call.signature().isReadOnly()) {
             lastChanged = operation.sequenceNumber();
         }
@@ -108,7 +110,7 @@ final class HostedObjects {
     }
 
     ReadResult read(Operation operation, StateMap state) throws Exception {
-        Call call = methods.read(operation.bytes());
+        Call call = methods.in(operation.serviceVersion()).read(operation.bytes());
         if (!call.signature().isReadOnly()) {
             throw new UnsupportedOperationException(call.signature() + " is not @ReadOnly");
         }
@@ -140,6 +142,42 @@ final class HostedObjects {
             tables.end();
             current.end();
         }
+    }
+
+    // --- versions
+
+    void serviceVersions(int oldest, int newest) {
+        if (oldest < 0 || newest < oldest) {
+            throw new IllegalArgumentException("the versions " + oldest + " to " + newest + " are no range from 0 on");
+        }
+        oldestVersion = oldest;
+        newestVersion = newest;
+    }
+
+    int oldestVersion() {
+        return oldestVersion;
+    }
+
+    int newestVersion() {
+        return newestVersion;
+    }
+
+    /** @param at the position of the last batch */
+    void migrate(int version, StateMap state, SequenceNumber at) throws Exception {
+        tables.begin(state, true);
+        try {
+            for (HostedObject object : objects.values()) {
+                object.migrate(version);
+            }
+            tables.flush();
+        } finally {
+            tables.end();
+        }
+        for (HostedObject object : objects.values()) {
+            object.keep();
+        }
+        lastChanged = at.isAfter(lastChanged) ? at : lastChanged;
+        isMapInUse = state.size() > 0;
     }
 
     // --- proofs and watches

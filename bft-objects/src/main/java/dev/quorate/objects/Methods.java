@@ -30,6 +30,9 @@ final class Methods {
     private final SortedMap<Long, Signature> byId = new TreeMap<>();
     private final SortedMap<String, Signature> byDescription = new TreeMap<>();
 
+    /** The methods that exist in each version that was in force so far. */
+    private final SortedMap<Integer, Methods> byVersion = new TreeMap<>();
+
     private int maxDescription;
 
     /** A method, and how to read the arguments of an earlier version of it. */
@@ -47,6 +50,18 @@ final class Methods {
         }
         byId.put(signature.id(), signature);
         maxDescription = Math.max(maxDescription, signature.description().length() + MAX_SURPLUS);
+        byVersion.clear();
+    }
+
+    /** Those that exist in a version of the service. */
+    Methods in(int version) {
+        return byVersion.computeIfAbsent(version, unused -> {
+            Methods existing = new Methods(objects);
+            byId.values().stream()
+                    .filter(signature -> signature.since() <= version)
+                    .forEach(existing::add);
+            return existing;
+        });
     }
 
     /** Reads the bytes of a client, which may be hostile. */

@@ -106,6 +106,16 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     /**
+     * Says which {@linkplain ReplicatedService#newestServiceVersion versions} this code can run; by default only 0. Objects find the
+     * one in force in {@link Agreed#serviceVersion}, mark new methods with {@link dev.quorate.objects.evolution.SinceVersion}, and
+     * convert their state by implementing {@link dev.quorate.objects.evolution.Migrating}.
+     */
+    public ObjectService serviceVersions(int oldest, int newest) {
+        objects.serviceVersions(oldest, newest);
+        return this;
+    }
+
+    /**
      * Gives the objects an external value through {@link Agreed#prediction}: an exchange rate, a measurement. The
      * primary predicts it once for a batch of calls, and the other replicas accept or refuse it.
      *
@@ -171,6 +181,21 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     @Override
     protected final boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
         return objects.mayWatch(client, range, state);
+    }
+
+    @Override
+    public final int oldestServiceVersion() {
+        return objects.oldestVersion();
+    }
+
+    @Override
+    public final int newestServiceVersion() {
+        return objects.newestVersion();
+    }
+
+    @Override
+    protected final void migrateToVersion(int version, StateMap state) throws Exception {
+        objects.migrate(version, state, serviceMap().position());
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.evolution.SinceVersion;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -53,6 +54,13 @@ final class Signature {
         this.id = ByteBuffer.wrap(Digest.sha256(withExceptions().getBytes(StandardCharsets.UTF_8))
                         .toArray())
                 .getLong();
+    }
+
+    /** The first version of the service that has it. */
+    int since() {
+        return method.isAnnotationPresent(SinceVersion.class)
+                ? method.getAnnotation(SinceVersion.class).value()
+                : 0;
     }
 
     /** All methods of an interface, by name. Throws an {@link UnfitException} that names every one that cannot be called. */

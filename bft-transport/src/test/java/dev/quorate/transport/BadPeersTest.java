@@ -238,10 +238,12 @@ class BadPeersTest {
     @Test
     void aReplicaWithAHigherIdMayNotDial() throws IOException {
         try (TestPeer peer = TestPeer.tls(port(), cluster.replica(2))) {
+            peer.sendHello(cluster.config(), 0);
             peer.awaitClosed();
         }
         awaitRejections(RejectionReason.NOT_PERMITTED, 1);
         try (TestPeer peer = TestPeer.tls(port(), cluster.replica(SELF))) {
+            peer.sendHello(cluster.config(), 0);
             peer.awaitClosed();
         }
         awaitRejections(RejectionReason.NOT_PERMITTED, 2);

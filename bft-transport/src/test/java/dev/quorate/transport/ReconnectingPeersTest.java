@@ -16,7 +16,6 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.testing.ClusterKeys;
-import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
@@ -72,7 +71,7 @@ class ReconnectingPeersTest {
 
     private void assertRefused(Identity identity, long session) throws IOException {
         try (TestPeer peer = TestPeer.tls(cluster.port(SELF), identity)) {
-            peer.sendHello(Hello.VERSION, cluster.clusterId(), session);
+            peer.sendHello(cluster.config(), session);
             peer.awaitClosed();
         }
         eventually().until(() -> rejections(replica, RejectionReason.QUOTA_EXCEEDED) == 1);

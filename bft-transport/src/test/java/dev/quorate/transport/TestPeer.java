@@ -88,7 +88,7 @@ public final class TestPeer implements AutoCloseable {
     }
 
     public void greet(ClusterConfig config, long session) throws IOException {
-        sendHello(Hello.VERSION, config.clusterId(), session);
+        sendHello(config, session);
         receive();
         keepAlive();
         if (session == 0) {
@@ -112,6 +112,11 @@ public final class TestPeer implements AutoCloseable {
                 "test-peer");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** As a replica if the session is 0, else as a client. */
+    public void sendHello(ClusterConfig config, long session) throws IOException {
+        sendHello(Hello.VERSION, session == 0 ? Hello.ofReplica(config).cluster() : config.clusterId(), session);
     }
 
     public void sendHello(int version, Bytes clusterId, long session) throws IOException {

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UsigIdentity;
@@ -65,6 +66,23 @@ public final class EarlierUsigs {
             newest.add(all.get(replica.id()).lastEntry().getValue());
         }
         return given.withUsigs(new UsigConfig(usigs.provider(), usigs.settings(), newest));
+    }
+
+    /** What all replicas have in common: in such a first epoch, one of them may not know another's newest USIG yet. */
+    public static ClusterConfig commonPartOf(ClusterConfig config) {
+        return config.epoch().isFirst()
+                        && config.versions().equals(Versions.FIRST)
+                        && config.usig().isPresent()
+                ? new ClusterConfig(
+                                config.clusterId(),
+                                config.protocol(),
+                                config.signatureScheme(),
+                                config.replicas(),
+                                config.clients(),
+                                config.limits(),
+                                config.fastReads())
+                        .withAdministrators(config.administrators())
+                : config;
     }
 
     /** The USIGs of a replica whose messages can be read in an epoch, besides that of its configuration; oldest first. */

@@ -56,6 +56,7 @@ public final class MapStore implements Closeable {
 
     private volatile Optional<MapRoot> base = Optional.empty();
     private volatile boolean hasFrozenTree;
+    private volatile boolean isMigrating;
     private long nodesWritten;
 
     /** Null unless a tree is being fetched. */
@@ -110,6 +111,10 @@ public final class MapStore implements Closeable {
         hasFrozenTree = true;
     }
 
+    void setMigrating(boolean migrating) {
+        isMigrating = migrating;
+    }
+
     /** Makes the map at a checkpoint durable, by writing the nodes that have changed. Returns empty for an empty map. */
     public synchronized Optional<MapRoot> writeCheckpoint(SequenceNumber at, Tree tree) throws StoreException {
         base = write(tree, true, id -> roots.put(new Roots.Root(at, id), Roots.Status.WHOLE));
@@ -120,11 +125,13 @@ public final class MapStore implements Closeable {
 
     /**
      * Writes the changed nodes between checkpoints, to free the heap. The service needs no earlier spill from then on. But a frozen
-     * tree may use the nodes of any of them, and so may a partial one.
+     * tree may use the nodes of any of them, and so may a partial one, or a loop of a migration.
      */
     synchronized void spill(SequenceNumber at, Tree tree) throws StoreException {
         write(tree, false, id -> {
-            if (!hasFrozenTree && roots.with(Roots.Status.PARTIAL).isEmpty()) {
+            if (!hasFrozenTree
+                    && !isMigrating
+                    && roots.with(Roots.Status.PARTIAL).isEmpty()) {
                 roots.with(Roots.Status.SPILLED).forEach(earlier -> roots.put(earlier, Roots.Status.RELEASED));
             }
             roots.putSpilled(new Roots.Root(at, id));

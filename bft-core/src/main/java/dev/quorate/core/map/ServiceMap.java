@@ -13,6 +13,7 @@ import dev.quorate.core.StateView;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,12 @@ public final class ServiceMap {
     @FunctionalInterface
     public interface Body {
         byte[] run(StateMap state) throws Exception;
+    }
+
+    /** What a migration does. */
+    @FunctionalInterface
+    public interface Migration {
+        void run(StateMap state) throws Exception;
     }
 
     /** Hands out the service's fields. */
@@ -71,6 +78,9 @@ public final class ServiceMap {
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
     private long handedOverBytes;
 
+    /** That of the last batch. */
+    private SequenceNumber position = SequenceNumber.ZERO;
+
     public ServiceMap(
             FieldFreezer freezer,
             FieldRestorer restorer,
@@ -97,6 +107,33 @@ public final class ServiceMap {
         } finally {
             transaction.end();
         }
+    }
+
+    /** Runs a migration after the last batch. Its writes stay even if it throws. Watches see a gap, if there are any writes. */
+    public void migrate(Migration migration) throws Exception {
+        Transaction transaction = Transaction.migrating(tree, position, this::onMigrated);
+        store.setMigrating(true);
+        try {
+            migration.run(transaction);
+        } finally {
+            store.setMigrating(false);
+            transaction.end();
+        }
+    }
+
+    private void onMigrated(Tree next) {
+        tree = next;
+        history.startOver(position);
+        try {
+            afterOperation(position);
+        } catch (StoreException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The position of the last batch that a replica has begun; 0 outside of a replica. */
+    public SequenceNumber position() {
+        return position;
     }
 
     /** The map as it is now, read-only. */
@@ -169,6 +206,7 @@ public final class ServiceMap {
 
     /** Between operations: throws if the last one has met a fault, and writes the changes if they take too much heap. */
     public void afterOperation(SequenceNumber at) throws StoreException {
+        position = at;
         store.check();
         if (tree.changedBytes() - handedOverBytes > store.memory().unwrittenBytes()) {
             store.spill(at, handOver());

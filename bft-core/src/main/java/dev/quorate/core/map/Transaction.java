@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The map as one call of a service sees it. Writes make new trees, so dropping the transaction undoes them. */
 final class Transaction implements StateMap {
@@ -33,17 +34,26 @@ final class Transaction implements StateMap {
     private int writes;
     private long writtenBytes;
 
-    private Transaction(Tree tree, SequenceNumber at) {
+    /** Gets the tree after each write of a migration; null for an operation. */
+    private final Consumer<Tree> migrated;
+
+    private Transaction(Tree tree, SequenceNumber at, Consumer<Tree> migrated) {
+        this.migrated = migrated;
         this.tree = tree;
         this.at = at;
     }
 
     static Transaction writing(Tree tree, SequenceNumber at) {
-        return new Transaction(tree, Objects.requireNonNull(at));
+        return new Transaction(tree, Objects.requireNonNull(at), null);
+    }
+
+    /** A migration is never undone, so it may write any amount. It keeps no list of its changes. */
+    static Transaction migrating(Tree tree, SequenceNumber at, Consumer<Tree> afterWrite) {
+        return new Transaction(tree, Objects.requireNonNull(at), afterWrite);
     }
 
     static Transaction reading(Tree tree) {
-        return new Transaction(tree, null);
+        return new Transaction(tree, null, null);
     }
 
     /** Returns the tree with all writes. Later reads and writes throw. */
@@ -76,7 +86,7 @@ final class Transaction implements StateMap {
         require(value.length(), MAX_VALUE_BYTES, "bytes in a value");
         count(key.length() + value.length());
         tree = tree.put(key, value, at);
-        changes.add(new Change(at, key.compact(), Optional.of(value.compact())));
+        onWritten(key, Optional.of(value));
     }
 
     @Override
@@ -87,14 +97,25 @@ final class Transaction implements StateMap {
         if (tree.size() == before) {
             return false;
         }
-        changes.add(new Change(at, key.compact(), Optional.empty()));
+        onWritten(key, Optional.empty());
         return true;
+    }
+
+    private void onWritten(Bytes key, Optional<Bytes> value) {
+        if (migrated == null) {
+            changes.add(new Change(at, key.compact(), value.map(Bytes::compact)));
+        } else {
+            migrated.accept(tree);
+        }
     }
 
     private void count(int bytes) {
         requireOpen();
         if (at == null) {
             throw new IllegalStateException("the map can be changed only while an operation is executed");
+        }
+        if (migrated != null) {
+            return;
         }
         require(writes + 1L, MAX_WRITES, "writes in one operation");
         require(writtenBytes + bytes, MAX_WRITE_BYTES, "bytes written by one operation");

@@ -1,6 +1,8 @@
 package dev.quorate.core.runtime;
 
+import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
@@ -32,7 +34,11 @@ final class EpochCells {
 
     private EpochCells() {}
 
-    /** The membership in the later of two epochs: that of the cells, and that of {@code given}. */
+    /**
+     * The membership in the later of two epochs: that of the cells, and that of {@code given}.
+     *
+     * @throws ConfigException if both are the same epoch, and {@code given} was edited
+     */
     static Membership read(Map<String, Bytes> cells, ClusterConfig given, ReplicaId id) {
         Handovers handovers = Handovers.NONE;
         for (Map.Entry<String, Bytes> cell : cells.entrySet()) {
@@ -40,16 +46,31 @@ final class EpochCells {
                 handovers = handovers.with(cell.getValue(), cell.getKey().startsWith(RENEWAL));
             }
         }
-        ClusterConfig current = given;
         Bytes changed = cells.getOrDefault(CONFIGURATION, Bytes.EMPTY);
-        if (!changed.isEmpty()) {
-            current = later(current, ClusterConfig.parse(new String(changed.unsafeArray(), StandardCharsets.UTF_8)));
-        }
+        ClusterConfig stored = changed.isEmpty()
+                ? given
+                : ClusterConfig.parse(new String(changed.unsafeArray(), StandardCharsets.UTF_8));
         Bytes renewed = cells.getOrDefault(RENEWED, Bytes.EMPTY);
         if (!renewed.isEmpty()) {
-            current = renewed(current, renewed.unsafeBuffer());
+            stored = renewed(stored, renewed.unsafeBuffer());
         }
-        return new Membership(given, id, false, handovers).in(current);
+        requireUnedited(given, stored);
+        return new Membership(given, id, false, handovers).in(later(given, stored));
+    }
+
+    /** Other addresses are fine: that is how a whole cluster moves to another network. */
+    private static void requireUnedited(ClusterConfig given, ClusterConfig stored) {
+        if (given.epoch().code() == stored.epoch().code()
+                && !given.fingerprint().equals(stored.fingerprint())) {
+            throw new ConfigException("the configuration differs from the one that the cluster agreed on for "
+                    + stored.epoch() + ", and only addresses may be edited" + differences(stored, given)
+                    + ". Undo the edit, or copy another member's cluster.yaml. Change a running cluster with commands");
+        }
+    }
+
+    private static String differences(ClusterConfig stored, ClusterConfig given) {
+        List<String> lines = ChangeText.lines(stored, given);
+        return lines.isEmpty() ? "" : " (" + String.join("; ", lines) + ")";
     }
 
     private static ClusterConfig renewed(ClusterConfig config, ByteBuffer in) {

@@ -47,7 +47,8 @@ public record ReplicaCore(
      */
     public static ReplicaCore create(
             ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
-        ServiceRunner runner = new ServiceRunner(service, config.limits());
+        ServiceRunner runner =
+                new ServiceRunner(service, config.limits(), config.versions().service());
         Signer signer = signer(config, identity);
         ReplicaId id = idOf(config, signer);
         Sealer sealer = new Sealer(

@@ -110,6 +110,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     private void recover(ClusterConfig given, ReplicaId id) throws IOException {
         // 1. Read and check. A replica that is refused here has changed nothing.
         membership = EpochCells.read(store.found().cells(), earlierUsigs.applyTo(given), id);
+        config().versions().requireSupportedBy(setup.service());
         Optional<KnownCounter> known = config().usig().isPresent() ? openUsig() : Optional.empty();
         enter();
 
@@ -209,7 +210,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
      * Leaves the epoch that has ended, and enters the next one. The last core must not be used any more.
      *
      * @return false if the replica is no member of the next epoch
-     * @throws ConfigException if it lacks the key or the USIG that it has there
+     * @throws ConfigException if it lacks the key, the USIG or the code that it needs there
      */
     public boolean nextEpoch(Effect.EndEpoch end) throws IOException {
         membership = membership.after(end.handover());
@@ -218,6 +219,8 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             log.info("{} is no longer a member of the cluster, and stops", membership.self());
             return false;
         }
+        // A replica that is too old stores nothing that it does not understand. Its next start repeats this step.
+        config().versions().requireSupportedBy(setup.service());
         store.endEpoch(end, config()); // Durable before anything is sent.
         switchUsig();
         enter();

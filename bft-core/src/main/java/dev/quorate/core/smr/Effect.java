@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** What a replica wants to happen. */
 public sealed interface Effect {
@@ -79,9 +80,15 @@ public sealed interface Effect {
     record RenewUsig(long epoch) implements Effect {}
 
     /** Let the service execute these operations, after everything that was given to it before. */
-    record Execute(SequenceNumber sequenceNumber, List<Operation> operations) implements ForService {
+    record Execute(SequenceNumber sequenceNumber, List<Operation> operations, OptionalInt migration)
+            implements ForService {
+        /** @param migration the version to which the service migrates after the operations, at the end of an epoch */
         public Execute {
             operations = List.copyOf(operations);
+        }
+
+        public Execute(SequenceNumber sequenceNumber, List<Operation> operations) {
+            this(sequenceNumber, operations, OptionalInt.empty());
         }
     }
 
@@ -124,8 +131,14 @@ public sealed interface Effect {
     /**
      * Let the service replace its state, after everything that was given to it before, and keep it in the store: results
      * and snapshots of the old state are reported before {@link Event.StateInstalled}.
+     *
+     * @param serviceVersion in which the state was written
      */
-    record InstallState(SequenceNumber sequenceNumber, StateImage image) implements ForService {}
+    record InstallState(SequenceNumber sequenceNumber, StateImage image, int serviceVersion) implements ForService {
+        public InstallState(SequenceNumber sequenceNumber, StateImage image) {
+            this(sequenceNumber, image, 0);
+        }
+    }
 
     /** Read the nodes that a peer asks for, and report them with {@link Event.NodesRead}. */
     record ReadNodes(FetchState request) implements ReadsMap {}

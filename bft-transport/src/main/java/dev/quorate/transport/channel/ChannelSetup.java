@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  *
  * @param self who this side is
  * @param hello what this side says first
+ * @param earlierHello what it says to clients of the releases before levels, if it serves them
  * @param security how it shows its key
  * @param members who may be at the other end
  * @param tlsTasks carries out the expensive steps of handshakes, so that event loops do not wait for them
@@ -29,6 +31,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 public record ChannelSetup(
         Peer self,
         Hello hello,
+        Optional<Hello> earlierHello,
         ChannelSecurity security,
         Members members,
         TransportLimits limits,
@@ -38,6 +41,50 @@ public record ChannelSetup(
         Acceptor acceptor) {
 
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);
+
+    /** Set on the channel of a client that is from before levels. */
+    private static final AttributeKey<Boolean> EARLIER_CLIENT = AttributeKey.valueOf(Hello.class, "earlier client");
+
+    /** For a side that serves no clients of earlier releases. */
+    public ChannelSetup(
+            Peer self,
+            Hello hello,
+            ChannelSecurity security,
+            Members members,
+            TransportLimits limits,
+            Rejections rejections,
+            Traffic traffic,
+            Executor tlsTasks,
+            Acceptor acceptor) {
+        this(self, hello, Optional.empty(), security, members, limits, rejections, traffic, tlsTasks, acceptor);
+    }
+
+    /** For channels that only ask whether this replica is still a member. */
+    public ChannelSetup asking() {
+        return new ChannelSetup(
+                self,
+                hello.with(Verdict.QUESTION),
+                security,
+                members,
+                limits,
+                rejections,
+                traffic,
+                tlsTasks,
+                connection -> Optional.empty());
+    }
+
+    /** Why this side does not talk to a peer that has said {@code other} on that channel; empty if it does. */
+    Optional<Refusal> check(Hello other, Peer peer, Channel channel) {
+        if (other.version() == Hello.BEFORE_LEVELS && peer instanceof Peer.OfClient) {
+            channel.attr(EARLIER_CLIENT).set(true);
+        }
+        return other.refusedBy(helloOn(channel), self instanceof Peer.OfReplica && peer instanceof Peer.OfReplica);
+    }
+
+    /** What this side says on that channel. */
+    Hello helloOn(Channel channel) {
+        return channel.hasAttr(EARLIER_CLIENT) ? earlierHello.orElse(hello) : hello;
+    }
 
     /**
      * Prepares a channel that this side dials.
@@ -117,16 +164,18 @@ public record ChannelSetup(
         return new BackOff(limits.firstRetry(), limits.lastRetry().dividedBy(self instanceof Peer.OfClient ? 1 : 4));
     }
 
-    /** Why a connection should not exist, or not in this direction; empty if it may. */
-    Optional<Refusal> unexpected(Peer peer, Optional<Peer> dialled) {
-        if (dialled.isPresent()) {
-            return dialled.get().equals(peer)
-                    ? Optional.empty()
-                    : Optional.of(new Refusal(
-                            RejectionReason.WRONG_SENDER,
-                            "dialled " + dialled.get() + ", but " + peer
-                                    + " answered: check the hosts and ports in the cluster configuration"));
-        }
+    /** Why the peer that answered is not the one that was dialled; empty if it is. */
+    static Optional<Refusal> unexpected(Peer peer, Peer dialled) {
+        return dialled.equals(peer)
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                        RejectionReason.WRONG_SENDER,
+                        "dialled " + dialled + ", but " + peer
+                                + " answered: check the hosts and ports in the cluster configuration"));
+    }
+
+    /** Why a peer that has dialled may not have a connection in this direction; empty if it may. */
+    Optional<Refusal> wrongDirection(Peer peer) {
         if (peer instanceof Peer.OfReplica other
                 && self instanceof Peer.OfReplica own
                 && other.id().compareTo(own.id()) >= 0) {

@@ -56,7 +56,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         if (greets) {
             // Before anything else: other threads write through the event loop, which is busy here.
-            setup.hello().sendTo(channel);
+            setup.helloOn(channel).sendTo(channel);
         }
         if (!(last instanceof ConnectionHandler)) {
             setup.traffic().connected();

@@ -62,8 +62,10 @@ public final class Dialer {
     private long openedNanos;
     private boolean closed;
     private boolean saidUnreachable;
-    /** Whether the target has just said so. */
-    private boolean removed;
+    /** Whether the target has just given an answer that will hardly change. */
+    private boolean isAnswered;
+    /** The last one that did not open a connection. Written on the event loop only. */
+    private volatile Optional<Hello> answer = Optional.empty();
     /** Why there is no connection, if one of the ends refuses the other. Written on the event loop only. */
     private volatile Optional<String> refusal = Optional.empty();
 
@@ -159,6 +161,11 @@ public final class Dialer {
         return refusal;
     }
 
+    /** The replica's last answer that did not open a connection. */
+    public Optional<Hello> answer() {
+        return answer;
+    }
+
     private void dial() {
         isDue = paused;
         if (!closed && !paused) {
@@ -249,9 +256,13 @@ public final class Dialer {
         }
 
         @Override
-        public void turnedDown(Verdict verdict) {
-            removed = verdict == Verdict.REMOVED;
-            report(removed ? LOG.atInfo() : LOG.atWarn(), verdict.meaning());
+        public void turnedDown(Hello hello) {
+            Verdict verdict = hello.verdict();
+            answer = Optional.of(hello);
+            isAnswered = verdict == Verdict.REMOVED || setup.hello().verdict() == Verdict.QUESTION;
+            if (verdict != Verdict.MEMBER) {
+                report(isAnswered ? LOG.atInfo() : LOG.atWarn(), verdict.meaning());
+            }
             if (verdict == Verdict.UNKNOWN_KEY) {
                 otherKey = otherKeys.map(Supplier::get);
             }
@@ -266,8 +277,8 @@ public final class Dialer {
     }
 
     private long delayNanos() {
-        if (removed) {
-            removed = false;
+        if (isAnswered) {
+            isAnswered = false;
             return REMOVED_NANOS;
         }
         return addresses.isEmpty() ? backOff.nextNanos() : 0;

@@ -85,7 +85,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             meetStranger(ctx);
             return;
         }
-        Optional<Refusal> refusal = setup.unexpected(peer.get(), dialled);
+        Optional<Refusal> refusal = dialled.flatMap(target -> ChannelSetup.unexpected(peer.get(), target));
         if (refusal.isPresent()) {
             refuse(ctx, refusal.get().reason(), refusal.get().detail());
         } else if (dialled.isPresent()) {
@@ -123,17 +123,30 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             refuse(ctx, RejectionReason.MALFORMED, "its first frame is no HELLO");
             return;
         }
-        Optional<Refusal> refusal = hello.get().refusedBy(setup.hello());
+        Peer known = peer.orElseGet(() -> late.get().owner());
+        Optional<Refusal> refusal = setup.check(hello.get(), known, ctx.channel());
         if (refusal.isPresent()) {
             refuse(ctx, refusal.get().reason(), refusal.get().detail());
-        } else if (late.isPresent()) {
-            tellEnd(ctx, late.get(), hello.get().session());
-        } else if (dialled.isPresent() && hello.get().verdict() != Verdict.WELCOME) {
+        } else {
+            onHello(ctx, known, hello.get());
+        }
+    }
+
+    private void onHello(ChannelHandlerContext ctx, Peer known, Hello hello) {
+        if (dialled.isEmpty() && hello.verdict() == Verdict.QUESTION) {
             ended = true;
-            outcome.turnedDown(hello.get().verdict());
+            setup.hello().with(Verdict.MEMBER).sendTo(ctx.channel());
+            Channels.close(ctx.channel());
+        } else if (late.isPresent()) {
+            tellEnd(ctx, late.get(), hello.session());
+        } else if (dialled.isPresent() && hello.verdict() != Verdict.WELCOME) {
+            ended = true;
+            outcome.turnedDown(hello);
             Channels.close(ctx.channel());
         } else {
-            open(ctx, peer.get(), hello.get().session());
+            Optional<Refusal> refusal = dialled.isEmpty() ? setup.wrongDirection(known) : Optional.empty();
+            refusal.ifPresentOrElse(
+                    wrong -> refuse(ctx, wrong.reason(), wrong.detail()), () -> open(ctx, known, hello.session()));
         }
     }
 
@@ -192,7 +205,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             setup.rejections().rejected(reason, from, detail);
             outcome.refused(detail);
             if (secure && dialled.isEmpty()) {
-                setup.hello().refusing(reason).sendTo(ctx.channel());
+                setup.helloOn(ctx.channel()).refusing(reason).sendTo(ctx.channel());
             }
         }
         Channels.close(ctx.channel());

@@ -14,7 +14,7 @@ interface HandshakeOutcome {
     default void refused(String why) {}
 
     /** The replica that was dialled refuses this side. */
-    default void turnedDown(Verdict verdict) {
-        refused(verdict.meaning());
+    default void turnedDown(Hello answer) {
+        refused(answer.verdict().meaning());
     }
 }

@@ -1,7 +1,9 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.legacy.EarlierUsigs;
 import dev.quorate.crypto.Bytes;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -9,22 +11,30 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The first frame that each side sends, {@value #LENGTH} bytes: {@code "QRTM" | wire version (2) | verdict (2) | cluster id
- * (16) | session (8)}, big-endian. Whoever dialled sends it once TLS stands, and the other one answers with its own. A replica
- * sends it again over all its connections when it has begun another epoch.
+ * The first frame that each side sends, {@value #LENGTH} bytes: {@code "QRTM" | wire version (2) | verdict (2) | cluster (16) |
+ * session (8)}, big-endian. Whoever dialled sends it once TLS stands, and the other one answers with its own. A replica sends it
+ * again over all its connections when it has begun another epoch.
  *
- * @param version of everything that follows
- * @param clusterId of the sender's cluster configuration
+ * <p>This layout never changes, so that any two releases can tell their operators why they do not talk. What follows it depends on
+ * the {@linkplain dev.quorate.core.Versions level} in the configuration, and is not negotiated.
+ *
+ * @param version {@value #VERSION} for all releases that know levels
+ * @param cluster from a client, the cluster's id. From a replica, the first half of that, and the first 8 bytes of its
+ *     configuration's fingerprint. These only catch mistakes: a faulty replica can send what it likes
  * @param session a client's session id, so that a replica knows which of a client's connections a reply is for; from a
  *     replica, the {@link dev.quorate.core.Epoch#code} of its epoch
  * @param verdict in an answer, whether the connection may stay
  */
-public record Hello(int version, Bytes clusterId, long session, Verdict verdict) {
+public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
     /** The version that this code speaks. */
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
+
+    /** That of the releases before levels. Their replicas, too, send the cluster's whole id. */
+    public static final int BEFORE_LEVELS = 2;
 
     static final int LENGTH = 32;
     private static final int MAGIC = 0x5152544d;
+    private static final int HALF = ClusterConfig.CLUSTER_ID_BYTES / 2;
 
     /** What a client says. */
     public static Hello of(ClusterConfig config, long session) {
@@ -33,12 +43,28 @@ public record Hello(int version, Bytes clusterId, long session, Verdict verdict)
 
     /** What a replica says. */
     public static Hello ofReplica(ClusterConfig config) {
-        return of(config, config.epoch().code());
+        ByteBuffer cluster = ByteBuffer.allocate(2 * HALF)
+                .put(config.clusterId().toArray(), 0, HALF)
+                .put(EarlierUsigs.commonPartOf(config).fingerprint().toArray(), 0, HALF);
+        return new Hello(VERSION, Bytes.wrap(cluster.array()), config.epoch().code(), Verdict.WELCOME);
+    }
+
+    /** What a replica says to clients of the releases before levels. Empty above level 1, whose configuration they cannot read. */
+    public static Optional<Hello> forEarlierClients(ClusterConfig config) {
+        return config.versions().level() == 1
+                ? Optional.of(new Hello(
+                        BEFORE_LEVELS, config.clusterId(), config.epoch().code(), Verdict.WELCOME))
+                : Optional.empty();
+    }
+
+    /** The same with another verdict. */
+    public Hello with(Verdict other) {
+        return new Hello(version, cluster, session, other);
     }
 
     /** The same as an answer to somebody who is refused. */
     Hello refusing(RejectionReason reason) {
-        return new Hello(version, clusterId, session, Verdict.of(reason));
+        return with(Verdict.of(reason));
     }
 
     void sendTo(Channel channel) {
@@ -52,7 +78,7 @@ public record Hello(int version, Bytes clusterId, long session, Verdict verdict)
                 .putInt(MAGIC)
                 .putShort((short) version)
                 .putShort((short) verdict.code())
-                .put(clusterId.unsafeArray())
+                .put(cluster.unsafeArray())
                 .putLong(session)
                 .array());
     }
@@ -73,19 +99,35 @@ public record Hello(int version, Bytes clusterId, long session, Verdict verdict)
         return Optional.of(new Hello(version, Bytes.wrap(clusterId), in.getLong(), verdict));
     }
 
-    /** Why whoever says {@code own} does not talk to whoever says this; empty if it does. */
-    Optional<Refusal> refusedBy(Hello own) {
+    /**
+     * Why whoever says {@code own} does not talk to whoever says this; empty if it does.
+     *
+     * @param areReplicas whether both are replicas
+     */
+    Optional<Refusal> refusedBy(Hello own, boolean areReplicas) {
         if (version != own.version) {
             return Optional.of(new Refusal(
                     RejectionReason.MALFORMED,
-                    "it speaks wire version " + version + ", and this side " + own.version
-                            + ": run the same release everywhere"));
+                    "it speaks wire version " + version + ", and this side " + own.version + ": "
+                            + (version < own.version
+                                    ? "its release is from before levels. Upgrade it; such replicas all at once"
+                                    : "upgrade this side")));
         }
-        if (!clusterId.equals(own.clusterId)) {
+        if (half(0) != own.half(0)) {
             return Optional.of(new Refusal(
                     RejectionReason.FOREIGN_CLUSTER,
                     "its configuration has another clusterId: give both sides the same cluster configuration"));
         }
+        if (areReplicas && session == own.session && half(1) != own.half(1)) {
+            return Optional.of(new Refusal(
+                    RejectionReason.FOREIGN_CLUSTER,
+                    "its configuration of " + Epoch.nameOf(session) + " has another fingerprint: compare the two"
+                            + " files cluster.yaml, which may differ only in addresses"));
+        }
         return Optional.empty();
+    }
+
+    private long half(int index) {
+        return ByteBuffer.wrap(cluster.unsafeArray()).getLong(index * HALF);
     }
 }

@@ -11,7 +11,11 @@ public enum Verdict {
     REMOVED(
             4,
             "it says that this key has been removed from the cluster configuration. If the replica has got a new key"
-                    + " and stays unconnected, restart it with the current cluster.yaml");
+                    + " and stays unconnected, restart it with the current cluster.yaml"),
+    /** No answer: a replica dials only to ask whether it is still a member. */
+    QUESTION(5, "it answers with a question"),
+    /** The answer to that, if it is one. */
+    MEMBER(6, "it knows this replica as a member");
 
     private final int code;
     private final String meaning;

@@ -124,7 +124,7 @@ final class ClientDriver {
         CompletableFuture<byte[]> accepted = new CompletableFuture<>();
         CompletableFuture<byte[]> unused = accepted.whenComplete((done, failure) -> {
             if (failure != null) {
-                inForce.completeExceptionally(failure);
+                inForce.completeExceptionally(Failures.ofChange(failure, change, cluster));
             }
         });
         changes.add(change, inForce);

@@ -1,10 +1,13 @@
 package dev.quorate.transport.client;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
+import java.nio.charset.StandardCharsets;
 
 /** What the caller of a client is told when an invocation has no result. */
 final class Failures {
@@ -19,6 +22,22 @@ final class Failures {
         return failure.outcome() == Result.Outcome.REFUSED
                 ? InvocationException.refused(failure.value().toArray())
                 : of(reason(failure.outcome()));
+    }
+
+    /** From level 2 on, replicas refuse a change without a reason. The client finds it by checking the change as they did. */
+    static Throwable ofChange(Throwable failure, SignedChange change, ClusterConfig inForce) {
+        if (!(failure instanceof InvocationException refusal)
+                || refusal.reason() != Reason.REFUSED
+                || inForce.versions().level() < 2) {
+            return failure;
+        }
+        String reason = "another change is about to be in force: make this one anew after it";
+        try {
+            change.verify(inForce);
+        } catch (IllegalArgumentException | ConfigException e) {
+            reason = e.getMessage();
+        }
+        return InvocationException.refused(reason.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Too few replicas answered, and some of them do not even talk to this client: the cause says why. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,10 @@ final class EpochRuntime {
     /** For the replica thread. */
     private Optional<Effect.EndEpoch> end = Optional.empty();
 
-    /** @param failed stops the replica */
+    /**
+     * @param failed stops the replica
+     * @param dismissed stops a replica that its peers no longer accept
+     */
     EpochRuntime(
             ReplicaLifecycle lifecycle,
             TransportLimits limits,
@@ -52,13 +56,15 @@ final class EpochRuntime {
             ServiceThread service,
             ReplicaReports reports,
             HealthWatch health,
-            BiConsumer<String, Throwable> failed) {
+            BiConsumer<String, Throwable> failed,
+            Consumer<RemovalWatch.Finding> dismissed) {
         this.lifecycle = lifecycle;
         current = lifecycle.current();
         TimerQueue timers = new TimerQueue();
         loop = new ReplicaLoop(current.core(), timers, reports.observer(), health);
         results = new ResultFlow(work -> loop.post(work, true));
-        network = new ReplicaNetwork(current, lifecycle.durability(), limits, channels, loop, workers, reports, health);
+        network = new ReplicaNetwork(
+                current, lifecycle.durability(), limits, channels, loop, workers, reports, health, dismissed);
         reports.countSignatures(current.core().validator());
         service.dropWaiting();
         applier = new EffectApplier(

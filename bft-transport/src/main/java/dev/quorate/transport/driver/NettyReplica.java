@@ -53,6 +53,7 @@ public final class NettyReplica implements ControlledReplica {
     private volatile boolean stopping;
     private volatile boolean running = true;
     private volatile boolean removed;
+    private volatile boolean isDismissed;
     private volatile boolean leftReplay;
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -103,7 +104,15 @@ public final class NettyReplica implements ControlledReplica {
         ClusterConfig config = lifecycle.current().membership().config();
         health.judge().enter(config);
         epoch = new EpochRuntime(
-                lifecycle, limits.apply(config), channels, workers, service, reports, health, this::fail);
+                lifecycle,
+                limits.apply(config),
+                channels,
+                workers,
+                service,
+                reports,
+                health,
+                this::fail,
+                this::dismiss);
         if (stopping) {
             epoch.stop(); // Whoever stopped the replica meanwhile has seen the epoch before.
         }
@@ -122,6 +131,11 @@ public final class NettyReplica implements ControlledReplica {
                 }
                 reports.enter(lifecycle.membership());
                 beginEpoch();
+            }
+            if (isDismissed) {
+                release();
+                removed = true;
+                return;
             }
             warnOfReplay();
         } catch (HaltException e) {
@@ -158,9 +172,24 @@ public final class NettyReplica implements ControlledReplica {
         return lifecycle.durability().orElse(Durability.MEMORY) != Durability.MEMORY;
     }
 
+    /** The cluster went on without this replica while it was away. On any thread. */
+    private void dismiss(RemovalWatch.Finding finding) {
+        if (finding == RemovalWatch.Finding.REMOVED) {
+            LOG.info("{} was removed from the cluster while it was away, and stops", id());
+            isDismissed = true;
+            epoch.stop();
+        } else {
+            fail(
+                    "it is no member",
+                    new ConfigException(
+                            "the cluster has changed, and no longer knows its key. If it was removed, do not"
+                                    + " start it again. If it got a new key, start it with that and the current cluster.yaml"));
+        }
+    }
+
     /** Stops the replica because of a failure. On any thread. */
     private void fail(String what, Throwable cause) {
-        if (cause instanceof StoreException) {
+        if (cause instanceof StoreException || cause instanceof ConfigException) {
             LOG.error("{} stops: {}", id(), cause.getMessage());
         } else {
             LOG.error("{} stops: {}", id(), what, cause);

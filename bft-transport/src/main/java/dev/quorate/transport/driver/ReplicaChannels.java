@@ -117,7 +117,12 @@ final class ReplicaChannels {
     }
 
     private void dial() {
-        dialers = dialers.goOn(setup, higher, replica -> new Dialer(loops.next(), setup, replica, new DialLimit(1)));
+        dialers = dialers.goOn(setup, higher, replica -> dialer(setup, replica));
+    }
+
+    /** A new dialer, which the caller starts and closes. */
+    Dialer dialer(ChannelSetup with, ReplicaInfo target) {
+        return new Dialer(loops.next(), with, target, new DialLimit(1));
     }
 
     /** Neither listens nor dials until {@link #reconnect}. The caller closes the connections that were accepted. */

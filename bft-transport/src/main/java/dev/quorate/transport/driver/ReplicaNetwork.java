@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -65,6 +66,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
 
     private final ReplicaChannels channels;
     private final ChannelSetup setup;
+    private final RemovalWatch removal;
     private volatile boolean closed;
     private boolean endsEpoch;
 
@@ -80,7 +82,8 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
             ReplicaLoop loop,
             WorkerPool workers,
             ReplicaReports reports,
-            HealthWatch health) {
+            HealthWatch health,
+            Consumer<RemovalWatch.Finding> dismissed) {
         ClusterConfig config = current.membership().config();
         this.channels = channels;
         this.core = current.core();
@@ -101,6 +104,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
         this.setup = new ChannelSetup(
                 new Peer.OfReplica(core.id()),
                 Hello.ofReplica(config),
+                Hello.forEarlierClients(config),
                 channels.security(current.identity(), config),
                 channels.members(config),
                 limits,
@@ -108,6 +112,11 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 traffic,
                 channels.tlsTasks(),
                 this);
+        this.removal = new RemovalWatch(config, core.id(), channels, setup, this::hasPeer, dismissed);
+    }
+
+    private boolean hasPeer() {
+        return IntStream.range(0, replicas.length()).anyMatch(id -> replicas.get(id) != null);
     }
 
     /** Connects to the other replicas, unless this one has already stopped. */
@@ -119,6 +128,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
             channels.after(config.limits().period(Limit.STATUS_INTERVAL), this::reportAbsent);
         }
         channels.begin(setup, config, core.id());
+        removal.start();
     }
 
     /** A later epoch has begun in view 0, and its protocol does not know who is down. Clients would wait for a timeout. */
@@ -136,6 +146,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     synchronized void endEpoch() {
         closed = true;
         endsEpoch = true;
+        removal.close();
         List<Connection> accepted = new ArrayList<>(clients.all());
         for (int id = 0; id < core.id().value(); id++) {
             Optional.ofNullable(replicas.get(id)).ifPresent(accepted::add);
@@ -149,6 +160,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
      */
     synchronized void close() {
         closed = true;
+        removal.close();
         if (endsEpoch) {
             return;
         }

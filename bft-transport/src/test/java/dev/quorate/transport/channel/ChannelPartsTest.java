@@ -59,11 +59,11 @@ class ChannelPartsTest {
         Hello hello = Hello.of(ClusterKeys.of(4, 1).config(), 1234567890123L);
         assertThat(Hello.decode(hello.encode())).contains(hello);
         assertThat(hello.encode().length()).isEqualTo(Hello.LENGTH);
-        assertThat(hello.refusedBy(hello)).isEmpty();
+        assertThat(hello.refusedBy(hello, false)).isEmpty();
         Hello foreign = Hello.of(ClusterKeys.of(4, 1).config(), 0);
-        assertThat(hello.refusedBy(foreign)).map(Refusal::reason).contains(RejectionReason.FOREIGN_CLUSTER);
-        Hello newer = new Hello(Hello.VERSION + 1, hello.clusterId(), 0, Verdict.WELCOME);
-        assertThat(newer.refusedBy(hello).orElseThrow().detail())
+        assertThat(hello.refusedBy(foreign, false)).map(Refusal::reason).contains(RejectionReason.FOREIGN_CLUSTER);
+        Hello newer = new Hello(Hello.VERSION + 1, hello.cluster(), 0, Verdict.WELCOME);
+        assertThat(newer.refusedBy(hello, false).orElseThrow().detail())
                 .contains("version " + (Hello.VERSION + 1), "this side " + Hello.VERSION);
     }
 

@@ -107,11 +107,16 @@ public final class StateTransfer {
         chunks.putAll(carryover.chunks());
     }
 
-    /** After a restart: gives the service the newest stored state, and makes the stored states available to peers. */
+    /**
+     * After a restart: gives the service the newest stored state, and makes the stored states available to peers. A state of an
+     * earlier epoch only spares chunks: no batch follows it any more, and it may be of another version of the service.
+     */
     public void recover(NavigableMap<SequenceNumber, StateImage> states) {
         if (!states.isEmpty()) {
             checkpoints.recover(states);
-            install(states.lastKey(), states.lastEntry().getValue());
+            if (!execution.isBeforeEpoch(states.lastKey())) {
+                install(states.lastKey(), states.lastEntry().getValue());
+            }
         }
     }
 
@@ -267,8 +272,7 @@ public final class StateTransfer {
     private void install(SequenceNumber at, StateImage image) {
         installing = image;
         installingAt = at;
-        execution.beginInstall();
-        effects.add(new Effect.InstallState(at, image));
+        execution.beginInstall(at, image);
     }
 
     /** Ends the transfer if the replica has got there without it: its state never goes back, unless it is wrong. */

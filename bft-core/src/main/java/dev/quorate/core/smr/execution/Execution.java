@@ -168,6 +168,11 @@ public final class Execution {
         unstable.startOver();
     }
 
+    /** Whether this epoch began with a later state than the one at {@code at}. */
+    public boolean isBeforeEpoch(SequenceNumber at) {
+        return epochEnd.begin().sequenceNumber().isAfter(at);
+    }
+
     /** Whether the service was given the last batch of this epoch. */
     public boolean hasEnded() {
         return epochEnd.isBelow(scheduled.next());
@@ -210,7 +215,7 @@ public final class Execution {
         requestsScheduled += requests.size();
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
-        effects.add(new Effect.Execute(at, operations));
+        effects.add(new Effect.Execute(at, operations, epochEnd.migrationAt(at)));
     }
 
     /** Executes a request that is for the replica itself. */
@@ -301,8 +306,9 @@ public final class Execution {
     }
 
     /** The service gets another state, after what it was given. */
-    public void beginInstall() {
+    public void beginInstall(SequenceNumber at, StateImage image) {
         installing = true;
+        effects.add(new Effect.InstallState(at, image, epochEnd.serviceVersionOf(at, image)));
     }
 
     /** The service needs another state, and may never finish what it was given. */

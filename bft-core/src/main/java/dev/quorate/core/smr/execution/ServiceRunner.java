@@ -9,6 +9,7 @@ import dev.quorate.core.PredictingService;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.ServiceMap;
@@ -53,8 +54,18 @@ public final class ServiceRunner {
 
     private SequenceNumber executed = SequenceNumber.ZERO;
 
+    /** The version of the service's present state. */
+    private int version;
+
+    /** For a service in version 0. */
     public ServiceRunner(ReplicatedService service, Limits limits) {
+        this(service, limits, 0);
+    }
+
+    /** @param version that of the service's initial state */
+    public ServiceRunner(ReplicatedService service, Limits limits, int version) {
         this.service = service;
+        this.version = version;
         map = service instanceof MapService own ? Optional.of(own.serviceMap()) : Optional.empty();
         maps = new MapRunner(map);
         states = new ServiceStates(service, map, maps);
@@ -143,16 +154,43 @@ public final class ServiceRunner {
                 results = new ArrayList<>();
                 bytes = 0;
             }
-            Result result = execute(operation);
+            Result result = execute(operation.withServiceVersion(version));
             checkMap(effect.sequenceNumber());
             results.add(result);
             bytes += result.value().length();
         }
+        effect.migration().ifPresent(next -> migrate(next, effect.sequenceNumber()));
         executed = effect.sequenceNumber();
         return new Event.Executed(
                 executed,
                 results,
                 map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE));
+    }
+
+    /** A failure stops the replica: no state that it could go on with would be of the version that the configuration names. */
+    private void migrate(int next, SequenceNumber at) {
+        requireCodeFor(next);
+        LOG.info("The service migrates to version {} at {}", next, at);
+        try {
+            service.migrateToVersion(next);
+        } catch (Exception e) {
+            checkMap(at);
+            throw new IllegalStateException(
+                    "the migration to service version " + next + " failed: correct it, and start this replica again",
+                    e);
+        }
+        checkMap(at);
+        version = next;
+    }
+
+    private void requireCodeFor(int serviceVersion) {
+        new Versions(Versions.newestLevel(), serviceVersion).requireSupportedBy(service);
+    }
+
+    private List<Operation> inVersion(List<Operation> operations) {
+        return operations.stream()
+                .map(operation -> operation.withServiceVersion(version))
+                .toList();
     }
 
     private Result execute(Operation operation) {
@@ -175,7 +213,7 @@ public final class ServiceRunner {
 
     private Event.ReadDone askService(Effect.Read effect) {
         RequestId id = effect.read();
-        Operation operation = new Operation(id.client(), executed, effect.operation());
+        Operation operation = new Operation(id.client(), executed, effect.operation()).withServiceVersion(version);
         try {
             ReadResult read = service.read(operation);
             SequenceNumber stamp = read.lastChanged().orElse(executed);
@@ -235,7 +273,7 @@ public final class ServiceRunner {
 
     private Bytes prediction(Effect.Predict effect) {
         try {
-            byte[] prediction = ((PredictingService) service).predict(effect.operations());
+            byte[] prediction = ((PredictingService) service).predict(inVersion(effect.operations()));
             if (prediction == null) {
                 throw new NullPointerException("the service returned null");
             }
@@ -254,7 +292,7 @@ public final class ServiceRunner {
         boolean accepted = false;
         try {
             accepted = ((PredictingService) service)
-                    .accepts(effect.operations(), effect.prediction().toArray());
+                    .accepts(inVersion(effect.operations()), effect.prediction().toArray());
         } catch (Exception e) {
             log("could not judge the prediction for", effect.sequenceNumber(), e);
         }
@@ -277,7 +315,7 @@ public final class ServiceRunner {
 
     /** The state at this moment; throws if the service cannot write it. */
     public PendingSnapshot takeSnapshot(Effect.TakeSnapshot effect) throws IOException {
-        return states.take(effect);
+        return states.take(effect, version);
     }
 
     /**
@@ -287,7 +325,9 @@ public final class ServiceRunner {
      * @throws MapDamagedException if the state's map is damaged or missing
      */
     public Event.StateInstalled install(Effect.InstallState effect) throws IOException {
+        requireCodeFor(effect.serviceVersion());
         states.install(effect, executed);
+        version = effect.serviceVersion();
         executed = effect.sequenceNumber();
         return new Event.StateInstalled(executed);
     }

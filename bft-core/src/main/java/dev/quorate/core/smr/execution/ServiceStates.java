@@ -35,23 +35,24 @@ final class ServiceStates {
     }
 
     /** The state at this moment; throws if the service cannot write it. */
-    PendingSnapshot take(Effect.TakeSnapshot effect) throws IOException {
+    PendingSnapshot take(Effect.TakeSnapshot effect, int version) throws IOException {
         if (map.isPresent()) {
-            return freezeMap(effect, map.get());
+            return freezeMap(effect, version, map.get());
         }
         Optional<StateView> frozen = service.freeze();
         if (frozen.isPresent()) {
-            return new FrozenSnapshot(effect, frozen.get());
+            return new FrozenSnapshot(effect, version, frozen.get());
         }
-        StateImage.Builder image = new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage));
+        StateImage.Builder image =
+                new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage), version);
         service.snapshot(image.writer());
         return () -> taken(effect, image.build());
     }
 
     /** If the service fails because its map has a fault, writing the snapshot reports that fault. */
-    private PendingSnapshot freezeMap(Effect.TakeSnapshot effect, ServiceMap own) throws IOException {
+    private PendingSnapshot freezeMap(Effect.TakeSnapshot effect, int version, ServiceMap own) throws IOException {
         try {
-            return new MapSnapshot(effect, own);
+            return new MapSnapshot(effect, version, own);
         } catch (IOException | RuntimeException e) {
             if (!maps.hasFault()) {
                 throw e;
@@ -71,16 +72,19 @@ final class ServiceStates {
 
     private class FrozenSnapshot implements PendingSnapshot {
         private final Effect.TakeSnapshot effect;
+        private final int version;
         private final StateView view;
 
-        private FrozenSnapshot(Effect.TakeSnapshot effect, StateView view) {
+        private FrozenSnapshot(Effect.TakeSnapshot effect, int version, StateView view) {
+            this.version = version;
             this.effect = effect;
             this.view = view;
         }
 
         @Override
         public Event.SnapshotTaken write() throws IOException {
-            StateImage.Builder image = new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage));
+            StateImage.Builder image =
+                    new StateImage.Builder(effect.bookkeeping(), Optional.ofNullable(lastImage), version);
             view.write(image.writer());
             return taken(effect, image.build().with(root()));
         }
@@ -104,8 +108,8 @@ final class ServiceStates {
         /** Null until the map is stored. */
         private Optional<MapRoot> root;
 
-        private MapSnapshot(Effect.TakeSnapshot effect, ServiceMap map) throws IOException {
-            super(effect, map.freezeFields());
+        private MapSnapshot(Effect.TakeSnapshot effect, int version, ServiceMap map) throws IOException {
+            super(effect, version, map.freezeFields());
             at = effect.sequenceNumber();
             store = map.store();
             tree = map.freezeTree();
@@ -134,14 +138,14 @@ final class ServiceStates {
     /** @param executed the last position that the service has executed */
     void install(Effect.InstallState effect, SequenceNumber executed) throws IOException {
         if (maps.hasFault() || !isInService(effect, executed)) {
-            restore(effect.sequenceNumber(), effect.image());
+            restore(effect.sequenceNumber(), effect.image(), effect.serviceVersion());
         }
         lastImage = effect.image();
         lastImageAt = effect.sequenceNumber();
     }
 
-    private void restore(SequenceNumber at, StateImage image) throws IOException {
-        SnapshotReader in = new SnapshotReader(image.service());
+    private void restore(SequenceNumber at, StateImage image, int version) throws IOException {
+        SnapshotReader in = new SnapshotReader(image.service(), version);
         if (map.isPresent()) {
             map.get().install(at, image.map(), in);
         } else if (image.map().isPresent()) {

@@ -173,15 +173,21 @@ public final class StateImage {
         /** The chunks of the image before. */
         private final Map<Digest, Bytes> previous = new LinkedHashMap<>();
 
-        private final SnapshotWriter writer = new ImageWriter(new Cutter());
+        private final SnapshotWriter writer;
         /** Grows on demand: a small state needs no large buffer. */
         private byte[] chunk = new byte[FIRST_BUFFER_BYTES];
 
         private int filled;
         private long length;
 
-        /** @param previous an image whose chunks are used again where they are equal, to save memory */
+        /** For a service in version 0. */
         public Builder(Bookkeeping bookkeeping, Optional<StateImage> previous) {
+            this(bookkeeping, previous, 0);
+        }
+
+        /** @param previous an image whose chunks are used again where they are equal, to save memory */
+        public Builder(Bookkeeping bookkeeping, Optional<StateImage> previous, int serviceVersion) {
+            writer = new ImageWriter(new Cutter(), serviceVersion);
             previous.ifPresent(this::remember);
             try {
                 write(bookkeeping);
@@ -247,8 +253,8 @@ public final class StateImage {
 
         /** Takes parts as they are. */
         private final class ImageWriter extends SnapshotWriter {
-            private ImageWriter(OutputStream out) {
-                super(out);
+            private ImageWriter(OutputStream out, int serviceVersion) {
+                super(out, serviceVersion);
             }
 
             @Override

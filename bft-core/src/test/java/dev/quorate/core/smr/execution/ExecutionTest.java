@@ -19,12 +19,14 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.replica.CommonParts;
+import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.smr.state.TestImages;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,7 +126,9 @@ class ExecutionTest extends TestParts {
         assertThat(step(() -> schedule(batch(1))).effects()).isEmpty();
 
         stable(4);
-        parts.execution.beginInstall();
+        parts.execution.beginInstall(
+                new SequenceNumber(12),
+                new StateImage.Builder(Bookkeeping.of(Bytes.wrap(new byte[20])), Optional.empty()).build());
         assertThat(step(() -> schedule(batch(1))).effects()).isEmpty();
     }
 

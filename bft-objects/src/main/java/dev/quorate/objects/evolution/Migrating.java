@@ -1,0 +1,10 @@
+package dev.quorate.objects.evolution;
+
+/** A replicated object that converts its state when the version of the service is raised. Clients cannot call this method. */
+public interface Migrating {
+    /**
+     * Converts the state from {@code version - 1} to {@code version}, as {@link dev.quorate.core.ReplicatedService#migrateToVersion}
+     * describes. It may write any number of entries to stored collections. There is no call under way, and so no agreed values.
+     */
+    void migrateToVersion(int version) throws Exception;
+}

@@ -1,0 +1,199 @@
+package dev.quorate.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.Administrators;
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SignedChange;
+import dev.quorate.core.Versions;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.Counter;
+import dev.quorate.transport.channel.Hello;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A member starts with another configuration, or another release, than its peers. */
+class ConfigurationsThatDifferTest {
+    private static long add(TestCluster cluster) {
+        return Counter.sum(cluster.client(0).invoke(Counter.add(1)).join());
+    }
+
+    private static long refusals(Replica replica, RejectionReason reason) {
+        return NettyRuntime.metrics(replica).rejections().getOrDefault(reason, 0L);
+    }
+
+    @Test
+    void foundersWithDifferentConfigurationsRefuseEachOther() {
+        try (TestCluster cluster = TestCluster.of(Counter::new).manualStart().open()) {
+            ClusterConfig other = cluster.config().withAdministrators(Administrators.NONE);
+            Replica odd = cluster.start(1, new Counter(), builder -> builder.cluster(other));
+            List<Replica> even = List.of(cluster.start(0), cluster.start(2), cluster.start(3));
+
+            assertThat(add(cluster)).isEqualTo(1);
+            cluster.await(
+                    "both sides to refuse",
+                    () -> refusals(odd, RejectionReason.FOREIGN_CLUSTER) > 0
+                            && even.stream()
+                                    .allMatch(replica -> refusals(replica, RejectionReason.FOREIGN_CLUSTER) > 0));
+            assertThat(odd.status().connectedReplicas()).isEmpty();
+        }
+    }
+
+    @Test
+    void afterAChangeOnlyAddressesMayBeEdited() {
+        try (TestCluster cluster = TestCluster.of(Counter::new).open()) {
+            ClusterConfig inForce = cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 16));
+            cluster.await(
+                    "replica 2 to enter the epoch",
+                    () -> cluster.replica(2).cluster().epoch().number() == 1);
+            cluster.stop(2);
+
+            ClusterConfig edited = inForce.withLimits(inForce.limits().with(Limit.SESSIONS_PER_CLIENT, 1));
+            assertThatThrownBy(() -> cluster.start(2, new Counter(), builder -> builder.cluster(edited)))
+                    .hasMessageContaining("only addresses may be edited (sessionsPerClient is 1");
+
+            ClusterConfig renamed = ClusterConfig.parse(
+                    inForce.toYaml().replace(inForce.replicas().get(0).host(), "localhost"));
+            Replica replica = cluster.start(2, new Counter(), builder -> builder.cluster(renamed));
+            assertThat(replica.cluster().replicas())
+                    .allMatch(peer -> peer.host().equals("localhost"));
+            cluster.kill(0);
+            assertThat(add(cluster)).isEqualTo(1);
+        }
+    }
+
+    private static TestCluster without(int removed, Protocol protocol) {
+        TestCluster cluster = TestCluster.of(Counter::new)
+                .protocol(protocol)
+                .replicas(protocol == Protocol.PBFT ? 5 : 4)
+                .limit(Limit.STATUS_INTERVAL, 20)
+                .open();
+        add(cluster);
+        cluster.kill(removed);
+        return cluster;
+    }
+
+    /** The replica's machine still has the file from before its removal. */
+    private static Replica startWithFile(TestCluster cluster, int number, ClusterConfig before) throws IOException {
+        cluster.await(
+                "all to enter the epoch",
+                () -> cluster.replicas().stream()
+                        .noneMatch(replica -> replica.status().executed().value() == 0
+                                || replica.cluster().epoch().isFirst()));
+        ClusterConfig inForce = cluster.config();
+        Files.writeString(cluster.folder().configFile(), before.toYaml());
+        try {
+            return cluster.start(number);
+        } finally {
+            Files.writeString(cluster.folder().configFile(), inForce.toYaml());
+        }
+    }
+
+    /** The replica with the highest id dials nobody by itself. */
+    @ParameterizedTest
+    @CsvSource({"PBFT, 4", "MINBFT, 1"})
+    void aReplicaThatWasRemovedWhileItWasDownStops(Protocol protocol, int number) throws IOException {
+        try (TestCluster cluster = without(number, protocol)) {
+            ClusterConfig before = cluster.config();
+            cluster.change(change -> change.removeReplica(new ReplicaId(number)));
+
+            Replica old = startWithFile(cluster, number, before);
+
+            cluster.await("it to stop", old::isRemoved);
+            assertThat(add(cluster)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void itAlsoStopsIfItsPeersHaveForgottenIt() throws IOException {
+        try (TestCluster cluster = without(4, Protocol.PBFT)) {
+            ClusterConfig before = cluster.config();
+            cluster.change(change -> change.removeReplica(new ReplicaId(4)));
+            cluster.upgradeInTurn(Counter::new);
+            cluster.allowHalts();
+
+            startWithFile(cluster, 4, before);
+
+            assertThat(cluster.awaitHalt(4)).hasMessageContaining("If it was removed, do not start it again");
+        }
+    }
+
+    /** The first HELLO that a replica answers to one of the releases before levels. */
+    private static ByteBuffer answerToEarlierRelease(TestCluster cluster, Path key, long session) throws IOException {
+        try (TestPeer peer =
+                TestPeer.tls(cluster.config().replica(new ReplicaId(1)).port(), Identity.load(key))) {
+            peer.sendHello(Hello.BEFORE_LEVELS, cluster.config().clusterId(), session);
+            return ByteBuffer.wrap(peer.receive().toArray());
+        }
+    }
+
+    @Test
+    void clientsFromBeforeLevelsAreServedAtLevel1AndTheirReplicasNever() throws IOException {
+        try (TestCluster cluster =
+                TestCluster.of(Counter::new).versions(Versions.FIRST).open()) {
+            ByteBuffer toClient =
+                    answerToEarlierRelease(cluster, cluster.folder().clientKey(1), 7);
+            assertThat(toClient.getShort(4)).isEqualTo((short) Hello.BEFORE_LEVELS);
+            assertThat(toClient.getShort(6)).as("the verdict").isZero();
+            assertThat(toClient.slice(8, 16))
+                    .isEqualTo(cluster.config().clusterId().unsafeBuffer());
+            // Such a release names both versions when it gets this answer.
+            assertThat(answerToEarlierRelease(cluster, cluster.folder().replicaKey(0), 0)
+                            .getShort(4))
+                    .isEqualTo((short) Hello.VERSION);
+
+            cluster.change(ClusterChange::raiseLevel);
+            cluster.awaitCaughtUp();
+
+            assertThat(answerToEarlierRelease(cluster, cluster.folder().clientKey(1), 7)
+                            .getShort(4))
+                    .isEqualTo((short) Hello.VERSION);
+            assertThat(add(cluster)).isEqualTo(1);
+        }
+    }
+
+    /** This release plays the older one: administrators sign a configuration that a later release would write. */
+    @Test
+    void atALaterLevelReplicasStopAndSaySo() throws IOException {
+        try (TestCluster cluster = TestCluster.of(Counter::new).open()) {
+            ClusterConfig inForce = cluster.config();
+            int level = Versions.newestLevel() + 1;
+            String later = ClusterChange.of(inForce)
+                            .next()
+                            .withVersions(new Versions(level, 0))
+                            .toYaml() + "newKey: 1\n";
+            SignedChange change = new SignedChange(Bytes.wrap(later.getBytes(StandardCharsets.UTF_8)), new TreeMap<>())
+                    .signedBy(inForce, cluster.folder().signers(inForce));
+            cluster.allowHalts();
+
+            CompletableFuture<ClusterConfig> unused = cluster.client(0).change(change);
+
+            cluster.await("a replica to halt", () -> cluster.replicas().size() < 4);
+            int halted = IntStream.range(0, 4)
+                    .filter(number -> !cluster.replica(number).isRunning())
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(cluster.awaitHalt(halted)).hasMessageContainingAll("at level " + level, "upgrade Quorate");
+            assertThat(cluster.folder().config()).isEqualTo(inForce);
+        }
+    }
+}
