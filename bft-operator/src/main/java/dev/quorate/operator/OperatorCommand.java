@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
             KeysCommand.class,
             LimitsCommand.class,
             ProtocolCommand.class,
+            UpgradeCommand.class,
             AdminsCommand.class,
             SignCommand.class,
             ApplyCommand.class,

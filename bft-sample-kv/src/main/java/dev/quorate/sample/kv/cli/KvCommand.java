@@ -14,6 +14,7 @@ import dev.quorate.operator.ProtocolCommand;
 import dev.quorate.operator.SignCommand;
 import dev.quorate.operator.StatusCommand;
 import dev.quorate.operator.TopCommand;
+import dev.quorate.operator.UpgradeCommand;
 import dev.quorate.operator.VerifyCommand;
 import dev.quorate.sample.kv.cli.bench.BenchCommand;
 import dev.quorate.sample.kv.cli.demo.DemoCommand;
@@ -61,6 +62,7 @@ final class KvCommand extends KvProgram implements Runnable {
             KeysCommand.class,
             LimitsCommand.class,
             ProtocolCommand.class,
+            UpgradeCommand.class,
             AdminsCommand.class,
             SignCommand.class,
             ApplyCommand.class,
