@@ -16,7 +16,8 @@ import java.util.List;
  * @param checkpoint the position of the state in the file
  * @param position the last position that the file covers; after {@code checkpoint} if it has batches from replicas' logs
  * @param entries the number of entries in the service's map at the checkpoint
- * @param serviceFiles the names of the service's own files in it. No replica has signed these
+ * @param serviceFiles the names of the service's own files in it. Only a fingerprint proves their content
+ * @param fingerprint of the configuration and these files: that of the cluster's folder when the backup was taken
  * @param bytes the length of the file
  * @param digest the SHA-256 of the file, as {@code sha256sum} prints it
  */
@@ -27,6 +28,7 @@ public record Backup(
         SequenceNumber position,
         long entries,
         List<String> serviceFiles,
+        Fingerprint fingerprint,
         long bytes,
         Digest digest) {
 
@@ -44,8 +46,8 @@ public record Backup(
         return BackupReader.verify(file, Trust.in(cluster));
     }
 
-    /** The same with the fingerprint of the configuration of the backup's own epoch. */
-    public static Backup verify(Path file, Digest fingerprint) throws IOException {
+    /** The same with the fingerprint that the cluster's folder had when the backup was taken. It also proves the service files. */
+    public static Backup verify(Path file, Fingerprint fingerprint) throws IOException {
         return BackupReader.verify(file, Trust.inFingerprint(fingerprint));
     }
 }

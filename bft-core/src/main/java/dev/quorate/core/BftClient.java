@@ -1,6 +1,9 @@
 package dev.quorate.core;
 
 import dev.quorate.core.runtime.RuntimeProvider;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +98,32 @@ public interface BftClient extends AutoCloseable {
      */
     default CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
         throw new UnsupportedOperationException("this runtime cannot watch");
+    }
+
+    /** {@link #backUp(Path, Map, BackupListener)} without service files and without a listener. */
+    default Backup backUp(Path file) throws IOException, InterruptedException {
+        return backUp(file, Map.of(), BackupListener.NONE);
+    }
+
+    /**
+     * Writes a backup of the cluster, which covers every operation that had completed before the call. It blocks until the file is
+     * complete, synced and verified, so do not call it from a callback of a client. If it throws, it leaves no file.
+     *
+     * <p>It needs level 2, a client that {@linkplain ClusterConfig.ClientInfo#mayBackUp may back up}, and a configuration with the
+     * replicas' own limits. It starts over, up to four times, if the epoch ends, if another backup is running, or if nothing
+     * arrives for {@code clientTimeoutMillis}.
+     *
+     * @param file must not exist. Only its owner may read it
+     * @param serviceFiles by name, up to 16 text files of at most 1 MiB from which the service is constructed, such as
+     *     {@link Fingerprint#settings}
+     * @throws IOException if the file exists already, or cannot be written
+     * @throws InvocationException with {@link InvocationException.Reason#REFUSED} if one of the needs is not met, with {@link
+     *     InvocationException.Reason#OVERLOADED} if another backup keeps running, or as for {@link #invoke}
+     * @throws IllegalStateException if this client object is taking another backup
+     */
+    default Backup backUp(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        throw new UnsupportedOperationException("this runtime cannot take backups");
     }
 
     /**

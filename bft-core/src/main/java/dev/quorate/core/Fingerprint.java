@@ -12,6 +12,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -35,17 +38,34 @@ public record Fingerprint(Bytes value) {
 
     /** The fingerprint of a configuration, together with the service's settings in a folder. */
     public static Fingerprint of(ClusterConfig config, Path folder) throws IOException {
+        return of(config, settings(folder));
+    }
+
+    /** The same with settings as {@link #settings} returns them, such as those in a backup. */
+    public static Fingerprint of(ClusterConfig config, SortedMap<String, Bytes> settings) {
         List<String> parts = new ArrayList<>(
                 List.of("quorate-fingerprint", config.fingerprint().toHex()));
         config.replicas().forEach(replica -> parts.add(Address.of(replica).toString()));
-        for (String name : settingsFiles(folder)) {
-            String text = TextFiles.read(folder.resolve(name), MAX_SETTINGS_BYTES);
-            parts.add(name);
+        for (Map.Entry<String, Bytes> file : settings.entrySet()) {
+            String text = new String(file.getValue().toArray(), UTF_8);
+            parts.add(file.getKey());
             parts.add(withoutFinalLineBreaks(String.join("\n", text.lines().toList())));
         }
         // No part contains a NUL.
         Digest digest = Digest.sha256(String.join("\0", parts).getBytes(UTF_8));
         return new Fingerprint(Bytes.wrap(Arrays.copyOf(digest.toArray(), BYTES)));
+    }
+
+    /** The service's settings in a folder: the text of each file in UTF-8, by its name. */
+    public static SortedMap<String, Bytes> settings(Path folder) throws IOException {
+        SortedMap<String, Bytes> settings = new TreeMap<>();
+        for (String name : settingsFiles(folder)) {
+            settings.put(
+                    name,
+                    Bytes.wrap(TextFiles.read(folder.resolve(name), MAX_SETTINGS_BYTES)
+                            .getBytes(UTF_8)));
+        }
+        return settings;
     }
 
     private static String withoutFinalLineBreaks(String text) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "clients",
         description = "Show who may use a cluster, or change that while it runs.",
-        subcommands = {ClientsCommand.Add.class, ClientsCommand.Revoke.class})
+        subcommands = {ClientsCommand.Add.class, ClientsCommand.Revoke.class, ClientsCommand.BackupRight.class})
 public final class ClientsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -33,8 +33,8 @@ public final class ClientsCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         for (ClientInfo client : shown.inForce(spec).clients()) {
             out.printf(
-                    "client %-5d key %s%n",
-                    client.id().value(), client.key().encoded().toHex());
+                    "client %-5d key %s%s%n",
+                    client.id().value(), client.key().encoded().toHex(), client.mayBackUp() ? "  may back up" : "");
         }
         return 0;
     }
@@ -92,6 +92,30 @@ public final class ClientsCommand implements Callable<Integer> {
                 number++;
             }
             return number;
+        }
+    }
+
+    /** {@code clients backup}. */
+    @Command(
+            name = "backup",
+            description = "Allow a client to take backups. It can then read all of the cluster's data.")
+    static final class BackupRight implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The client's number.")
+        private int number;
+
+        @Option(names = "--revoke", description = "Take the right away instead.")
+        private boolean revoke;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            options.carryOut(spec, pending -> pending.change().mayBackUp(new ClientId(number), !revoke));
+            return 0;
         }
     }
 

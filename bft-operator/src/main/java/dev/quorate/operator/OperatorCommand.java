@@ -49,7 +49,9 @@ import picocli.CommandLine.Spec;
             ApplyCommand.class,
             TopCommand.class,
             DashCommand.class,
-            VerifyCommand.class
+            VerifyCommand.class,
+            BackupCommand.class,
+            VerifyBackupCommand.class
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

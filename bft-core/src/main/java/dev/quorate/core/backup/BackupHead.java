@@ -1,7 +1,9 @@
 package dev.quorate.core.backup;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Fingerprint;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.crypto.Bytes;
 import java.util.Collections;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * What precedes the state in a backup.
@@ -16,7 +19,7 @@ import java.util.regex.Pattern;
  * @param config of the checkpoint's epoch
  * @param handovers frames that lead to that epoch, the oldest first; may be empty
  * @param certificate of the checkpoint, or {@link StableCertificate#ofBegin}. Signers beyond a quorum are dropped
- * @param serviceFiles by name, the small files from which the service is constructed. No replica vouches for them, so a restore
+ * @param serviceFiles by name, the small text files from which the service is constructed. No replica vouches for them, so a restore
  *     must write only those whose names its own program expects
  */
 public record BackupHead(
@@ -25,7 +28,7 @@ public record BackupHead(
         StableCertificate certificate,
         SortedMap<String, Bytes> serviceFiles) {
 
-    public static final int MAX_HANDOVERS = 64;
+    public static final int MAX_HANDOVERS = BackupPart.MAX_HANDOVERS;
     public static final int MAX_FILES = 16;
     public static final int MAX_FILE_BYTES = 1 << 20;
 
@@ -45,11 +48,22 @@ public record BackupHead(
     public static void requireFit(SortedMap<String, Bytes> files) {
         boolean fit = files.size() <= MAX_FILES
                 && files.keySet().stream().allMatch(FILE_NAME.asMatchPredicate())
-                && files.values().stream().allMatch(content -> content.length() <= MAX_FILE_BYTES);
+                && files.values().stream().allMatch(BackupHead::isSmallText);
         if (!fit) {
             throw new IllegalArgumentException("a backup has at most " + MAX_FILES
-                    + " service files, each of at most 1 MiB and with a name that matches " + FILE_NAME);
+                    + " service files, each a text of at most 1 MiB and with a name that matches " + FILE_NAME);
         }
+    }
+
+    /** A fingerprint separates its parts by zeros, so no file may have one. */
+    private static boolean isSmallText(Bytes content) {
+        return content.length() <= MAX_FILE_BYTES
+                && IntStream.range(0, content.length()).noneMatch(i -> content.at(i) == 0);
+    }
+
+    /** What people compare: it covers the configuration, the addresses and the service files. */
+    public Fingerprint fingerprint() {
+        return Fingerprint.of(config, serviceFiles);
     }
 
     /** The position of the state. */

@@ -109,6 +109,7 @@ public final class BackupReader {
                 proven,
                 state.map().map(MapRoot::size).orElse(0L),
                 List.copyOf(head.serviceFiles().keySet()),
+                head.fingerprint(),
                 in.position(),
                 in.digest());
     }

@@ -73,6 +73,11 @@ public final class BackupWriter {
         return out.position();
     }
 
+    /** The parts that it has got so far. */
+    StateParts state() {
+        return state;
+    }
+
     private void requireState() {
         if (!state.isComplete()) {
             throw new IllegalStateException("the state is not complete yet");

@@ -21,6 +21,9 @@ import java.util.Optional;
  * <p>Bound: the manifest, and the children of one node on each level of the map.
  */
 final class StateParts {
+    /** What a node takes for an entry, beside its key and value. */
+    private static final int ENTRY_BYTES = 8;
+
     private final StableCertificate certificate;
     private final ByteArrayOutputStream pages = new ByteArrayOutputStream();
     private final Deque<Digest> missingPages = new ArrayDeque<>();
@@ -34,6 +37,26 @@ final class StateParts {
     StateParts(StableCertificate certificate) {
         this.certificate = certificate;
         this.lacksTop = !certificate.equals(StableCertificate.INITIAL);
+    }
+
+    boolean lacksTop() {
+        return lacksTop;
+    }
+
+    /** Whether this is the first part. */
+    boolean isTop(Bytes part) {
+        return Manifest.root(certificate.sequenceNumber(), part).equals(certificate.root());
+    }
+
+    /** The digests of the pages that are missing, or else of the chunks. */
+    List<Digest> nextDigests() {
+        return List.copyOf(missingPages.isEmpty() ? missingChunks : missingPages);
+    }
+
+    /** About how long the state is, as far as its first parts tell. */
+    long expectedBytes() {
+        return manifest.map(whole -> whole.unsafeBuffer().getLong()).orElse(0L)
+                + map.map(root -> root.bytes() + ENTRY_BYTES * root.size()).orElse(0L);
     }
 
     boolean lacksManifest() {
@@ -84,7 +107,7 @@ final class StateParts {
     }
 
     private void acceptTop(Bytes part) throws InvalidBackupException {
-        require(Manifest.root(certificate.sequenceNumber(), part).equals(certificate.root()), "the manifest");
+        require(isTop(part), "the manifest");
         lacksTop = false;
         map = Manifest.mapOf(part);
         map.ifPresent(root -> missingNodes.push(root.node()));
@@ -100,7 +123,7 @@ final class StateParts {
         manifest = Optional.of(whole);
     }
 
-    private static List<NodeId> children(Bytes node) throws InvalidBackupException {
+    static List<NodeId> children(Bytes node) throws InvalidBackupException {
         try {
             return Node.parse(node).childIds();
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {

@@ -2,6 +2,7 @@ package dev.quorate.core.backup;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.message.StableCertificate;
@@ -23,16 +24,19 @@ public interface Trust {
 
     /** Trust in the configuration with this fingerprint. It proves backups of its own epoch only. */
     static Trust inFingerprint(Digest fingerprint) {
-        return inFingerprint(fingerprint::equals);
+        return inHead(head -> head.config().fingerprint().equals(fingerprint));
     }
 
-    /** The same for a fingerprint in another form, such as the short one that people compare. */
-    static Trust inFingerprint(Predicate<Digest> isTrusted) {
+    /** The same for the fingerprint that people compare. It also proves the service files. */
+    static Trust inFingerprint(Fingerprint fingerprint) {
+        return inHead(head -> head.fingerprint().equals(fingerprint));
+    }
+
+    private static Trust inHead(Predicate<BackupHead> isTrusted) {
         return head -> {
-            if (!isTrusted.test(head.config().fingerprint())) {
-                throw new InvalidBackupException(
-                        "the backup's configuration has another fingerprint. It claims to be of "
-                                + head.config().epoch() + ": use the fingerprint of that epoch, or a cluster.yaml");
+            if (!isTrusted.test(head)) {
+                throw new InvalidBackupException("the backup has another fingerprint. It claims to be of "
+                        + head.config().epoch() + ": use the fingerprint of that epoch, or a cluster.yaml");
             }
             return true;
         };

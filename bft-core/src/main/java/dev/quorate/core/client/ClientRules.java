@@ -33,6 +33,7 @@ public final class ClientRules implements MessageRules {
         boolean answer = message.type() == MessageType.REPLY
                 || message.type() == MessageType.READ_REPLY
                 || message.type() == MessageType.PROOF_REPLY
+                || message.type() == MessageType.BACKUP_PART
                 || message.type() == MessageType.WATCH_REPLY
                 || message.type() == MessageType.INSPECTION;
         return answer ? Optional.empty() : Optional.of(RejectionReason.NOT_PERMITTED);

@@ -180,8 +180,8 @@ public final class MapStore implements Closeable {
 
     // --- garbage
 
-    /** Releases the trees below {@code from}, except the one at {@code leased}, and begins to delete them. */
-    public synchronized void release(SequenceNumber from, Optional<SequenceNumber> leased) throws StoreException {
+    /** Releases the trees below {@code from}, except those at {@code leased}, and begins to delete them. */
+    public synchronized void release(SequenceNumber from, List<SequenceNumber> leased) throws StoreException {
         SequenceNumber lowest = from.isAfter(baseAt) ? baseAt : from;
         List<Roots.Root> partial = roots.with(Roots.Status.PARTIAL);
         // A partial tree may use nodes of any other, and cannot be searched for them.
@@ -191,7 +191,7 @@ public final class MapStore implements Closeable {
         running = null; // Frees the memory of an import that was given up.
         List<Roots.Root> released = new ArrayList<>(partial);
         for (Roots.Root root : roots.with(Roots.Status.WHOLE, Roots.Status.SPILLED)) {
-            if (lowest.isAfter(root.at()) && !leased.equals(Optional.of(root.at()))) {
+            if (lowest.isAfter(root.at()) && !leased.contains(root.at())) {
                 released.add(root);
             }
         }

@@ -2,7 +2,6 @@ package dev.quorate.core.message;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.map.Node;
 import dev.quorate.core.map.NodeId;
 import java.util.List;
 
@@ -13,7 +12,7 @@ import java.util.List;
  * @param nodes the nodes of the state's map that make up this part; none for the manifest and the chunks
  */
 public record FetchState(ReplicaId replica, SequenceNumber sequenceNumber, int part, List<NodeId> nodes)
-        implements ReplicaMessage {
+        implements ReplicaMessage, NodeRequest {
     /** The most nodes in one part. Together they are no longer than the longest node. */
     public static final int MAX_NODES = 256;
 
@@ -26,11 +25,7 @@ public record FetchState(ReplicaId replica, SequenceNumber sequenceNumber, int p
         if (part < 0) {
             throw new IllegalArgumentException("part " + part);
         }
-        nodes = List.copyOf(nodes);
-        long bytes = nodes.stream().mapToLong(NodeId::length).sum();
-        if (nodes.size() > MAX_NODES || bytes > Node.MAX_BYTES) {
-            throw new IllegalArgumentException("a part of " + nodes.size() + " nodes and " + bytes + " bytes");
-        }
+        nodes = NodeRequest.bounded(nodes);
     }
 
     @Override

@@ -42,7 +42,9 @@ public enum MessageType {
     FETCH_PROOF(36, Sender.CLIENT, Proof.CHANNEL),
     PROOF_REPLY(37, Sender.REPLICA, Proof.CHANNEL),
     WATCH(38, Sender.CLIENT, Proof.CHANNEL),
-    WATCH_REPLY(39, Sender.REPLICA, Proof.CHANNEL);
+    WATCH_REPLY(39, Sender.REPLICA, Proof.CHANNEL),
+    FETCH_BACKUP(40, Sender.CLIENT, Proof.CHANNEL),
+    BACKUP_PART(41, Sender.REPLICA, Proof.CHANNEL);
 
     /** Who sends a type of message. */
     public enum Sender {

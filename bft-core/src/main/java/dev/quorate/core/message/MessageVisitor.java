@@ -44,6 +44,10 @@ public interface MessageVisitor<R> {
 
     R visit(ProofReply proofReply);
 
+    R visit(FetchBackup fetchBackup);
+
+    R visit(BackupPart backupPart);
+
     R visit(Watch watch);
 
     R visit(WatchReply watchReply);

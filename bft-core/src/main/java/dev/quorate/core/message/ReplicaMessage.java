@@ -23,6 +23,7 @@ public sealed interface ReplicaMessage extends Message
                 Reply,
                 ReadReply,
                 ProofReply,
+                BackupPart,
                 WatchReply,
                 Stable,
                 MinPrepare,

@@ -12,7 +12,7 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
         OPERATION(0),
         /** The replicas themselves: the operation is a {@link dev.quorate.core.SignedChange}. */
         CHANGE(1),
-        /** The replicas themselves: they name a checkpoint that covers all earlier operations, and get there. */
+        /** The replicas themselves: they name a checkpoint that covers all earlier operations, and get there. For a backup, they also hold it. */
         CHECKPOINT(2);
 
         private final int code;

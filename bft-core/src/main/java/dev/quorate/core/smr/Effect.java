@@ -8,9 +8,9 @@ import dev.quorate.core.View;
 import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.map.NodeImport;
-import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.NodeRequest;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Watch;
@@ -25,7 +25,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 
 /** What a replica wants to happen. */
@@ -140,8 +139,8 @@ public sealed interface Effect {
         }
     }
 
-    /** Read the nodes that a peer asks for, and report them with {@link Event.NodesRead}. */
-    record ReadNodes(FetchState request) implements ReadsMap {}
+    /** Read the nodes that a peer or a backup asks for, and report them with {@link Event.NodesRead}. */
+    record ReadNodes(NodeRequest request) implements ReadsMap {}
 
     /**
      * Store the fetched nodes of a checkpoint's map, and report the next missing ones with {@link Event.NodesImported}.
@@ -163,8 +162,12 @@ public sealed interface Effect {
         }
     }
 
-    /** The maps of the states below {@code from} are not needed any more, except the one that a peer has leased. */
-    record ReleaseMaps(SequenceNumber from, Optional<SequenceNumber> leased) implements ForMap {}
+    /** The maps of the states below {@code from} are not needed any more, except those that a peer or a backup is fetching. */
+    record ReleaseMaps(SequenceNumber from, List<SequenceNumber> leased) implements ForMap {
+        public ReleaseMaps {
+            leased = List.copyOf(leased);
+        }
+    }
 
     /** Check a portion of the map against its digests, and report {@link Event.Scrubbed} or {@link Event.StateDamaged}. */
     record Scrub() implements ForMap {}

@@ -6,8 +6,8 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.NodeImport;
-import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.NodeRequest;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.WatchReply;
@@ -200,7 +200,7 @@ public sealed interface Event {
     record Scrubbed() implements Event {}
 
     /** The nodes that {@link Effect.ReadNodes} asked for, one after the other; empty if one is not there. */
-    record NodesRead(FetchState request, Bytes content) implements Event {}
+    record NodesRead(NodeRequest request, Bytes content) implements Event {}
 
     /** The step that {@link Effect.ImportNodes} asked for is done. */
     record NodesImported(long fetch, NodeImport.Progress progress) implements Event {}

@@ -13,6 +13,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Commit;
@@ -111,7 +112,12 @@ final class MessageCodec {
      * @param bounds how many positions and replicas a message may mention
      */
     static Message decodePayload(Envelope envelope, Bounds bounds) throws RejectedException {
-        int elements = envelope.type() == MessageType.COMMITTED ? bounds.committed() : bounds.all();
+        int elements =
+                switch (envelope.type()) {
+                    case COMMITTED -> bounds.committed();
+                    case BACKUP_PART -> BackupPart.MAX_HANDOVERS;
+                    default -> bounds.all();
+                };
         Shapes.payload(envelope.type()).check(envelope.payload(), elements);
         try {
             CodedInputStream payload = input(envelope.payload());
@@ -124,6 +130,8 @@ final class MessageCodec {
                 case WATCH -> WatchCodec.watch(envelope.sender(), Wire.Watch.parseFrom(payload));
                 case WATCH_REPLY -> WatchCodec.reply(envelope.sender(), Wire.WatchReply.parseFrom(payload));
                 case PROOF_REPLY -> ProofCodec.reply(envelope.sender(), Wire.ProofReply.parseFrom(payload));
+                case FETCH_BACKUP -> BackupCodec.fetch(envelope.sender(), Wire.FetchBackup.parseFrom(payload));
+                case BACKUP_PART -> BackupCodec.part(envelope.sender(), Wire.BackupPart.parseFrom(payload));
                 case PRE_PREPARE -> prePrepare(envelope.sender(), Wire.Vote.parseFrom(payload));
                 case PREPARE -> prepare(envelope.sender(), Wire.Vote.parseFrom(payload));
                 case COMMIT -> commit(envelope.sender(), Wire.Vote.parseFrom(payload));
@@ -313,7 +321,7 @@ final class MessageCodec {
                 nodes(wire.getNodes()));
     }
 
-    private static List<NodeId> nodes(ByteString wire) {
+    static List<NodeId> nodes(ByteString wire) {
         if (wire.size() > FetchState.MAX_NODES * NodeId.BYTES) {
             throw new IllegalArgumentException("node ids of " + wire.size() + " bytes");
         }

@@ -369,8 +369,8 @@ public final class MessageValidator {
                     case MIN_PAST -> sizes.past();
                     case VIEW_CHANGE -> sizes.viewChange();
                     case NEW_VIEW -> sizes.newView();
-                    case FETCH_STATE -> FetchState.MAX_NODES * NodeId.BYTES;
-                    case STATE_PART -> sizes.statePart();
+                    case FETCH_STATE, FETCH_BACKUP -> FetchState.MAX_NODES * NodeId.BYTES;
+                    case STATE_PART, BACKUP_PART -> sizes.statePart();
                     case CHECKPOINT -> sizes.checkpoint();
                     case STABLE, MIN_STARTS -> sizes.stable();
                     case HANDOVER -> sizes.handover();

@@ -8,10 +8,12 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
@@ -91,6 +93,16 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
     @Override
     public MessageLite visit(FetchProof fetch) {
         return ProofCodec.write(fetch);
+    }
+
+    @Override
+    public MessageLite visit(FetchBackup fetch) {
+        return BackupCodec.write(fetch);
+    }
+
+    @Override
+    public MessageLite visit(BackupPart part) {
+        return BackupCodec.write(part);
     }
 
     @Override

@@ -21,6 +21,8 @@ final class Shapes {
     private static final WireShape READ_REPLY = new WireShape(UINT32, UINT64, UINT64, UINT64, UINT32, BYTES, BYTES);
     private static final WireShape FETCH_PROOF = new WireShape(UINT64, UINT64, BYTES, BYTES, UINT32, UINT64, UINT64);
     private static final WireShape PROOF_REPLY = new WireShape(UINT32, UINT64, UINT64, UINT32, BYTES);
+    private static final WireShape FETCH_BACKUP = new WireShape(UINT64, UINT64, UINT32, UINT64, UINT32, BYTES);
+    private static final WireShape BACKUP_PART = new WireShape(UINT32, UINT64, UINT64, BOOL, BYTES, REPEATED_BYTES);
     private static final WireShape WATCH = new WireShape(UINT64, UINT64, UINT32, BYTES, BYTES, UINT64);
     private static final WireShape WATCH_REPLY =
             new WireShape(UINT32, UINT64, UINT64, UINT32, UINT64, UINT64, UINT64, BYTES);
@@ -85,6 +87,8 @@ final class Shapes {
             case READ_REPLY -> READ_REPLY;
             case FETCH_PROOF -> FETCH_PROOF;
             case PROOF_REPLY -> PROOF_REPLY;
+            case FETCH_BACKUP -> FETCH_BACKUP;
+            case BACKUP_PART -> BACKUP_PART;
             case WATCH -> WATCH;
             case WATCH_REPLY -> WATCH_REPLY;
             case PRE_PREPARE, PREPARE, COMMIT -> VOTE;

@@ -406,6 +406,7 @@ class ClientProtocolTest {
             boolean answer = type == MessageType.REPLY
                     || type == MessageType.READ_REPLY
                     || type == MessageType.PROOF_REPLY
+                    || type == MessageType.BACKUP_PART
                     || type == MessageType.WATCH_REPLY
                     || type == MessageType.INSPECTION;
             assertThat(rules.violation(SomeMessage.of(type)).isEmpty())

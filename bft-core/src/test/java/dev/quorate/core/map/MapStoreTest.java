@@ -137,7 +137,7 @@ class MapStoreTest {
             }
             leased = random.nextInt(6) == 0 ? Optional.of(side.at()) : leased;
             if (random.nextBoolean()) {
-                side.store.release(side.at(), leased);
+                side.store.release(side.at(), leased.stream().toList());
                 List<MapRoot> kept = new ArrayList<>(List.of(side.root()));
                 leased.map(side.checkpoints::get).ifPresent(kept::add);
                 assertThat(side.engine.nodes()).isEqualTo(side.nodesOf(kept));
@@ -178,7 +178,7 @@ class MapStoreTest {
     @Test
     void theTreeThatTheServiceBuildsOnIsNeverReleased() throws StoreException {
         Side side = new Side(1, 500).checkpoint(300, 0);
-        side.store.release(side.at().plus(100), Optional.empty());
+        side.store.release(side.at().plus(100), List.of());
 
         assertThat(entries(side.tree)).isEqualTo(entries(side.writes.model));
     }
@@ -193,7 +193,7 @@ class MapStoreTest {
         side.install(side);
         int before = side.engine.nodes().size();
 
-        side.store.release(side.at(), Optional.empty());
+        side.store.release(side.at(), List.of());
         assertThat(side.engine.nodes().size()).isBetween(1000, before - 1000);
 
         side.reopen();
@@ -254,7 +254,7 @@ class MapStoreTest {
         Random random = new Random(seed);
         for (int round = 0; round < 6; round++) {
             side.fetch(source.checkpoint(100, 0.3), 1 + random.nextInt(6));
-            side.store.release(source.at(), Optional.empty());
+            side.store.release(source.at(), List.of());
             if (random.nextBoolean()) {
                 side.engine.losePower(random);
                 side.reopen();
@@ -262,7 +262,7 @@ class MapStoreTest {
         }
         side.fetch(source.checkpoint(100, 0.3));
         side.install(source);
-        side.store.release(source.at(), Optional.empty());
+        side.store.release(source.at(), List.of());
 
         assertThat(side.engine.nodes()).isEqualTo(source.nodes());
     }
@@ -273,7 +273,7 @@ class MapStoreTest {
         Side side = new Side(1, 3000);
         side.fetch(source, 5);
         side.checkpoint(2000, 0).checkpoint(1, 0);
-        side.store.release(side.at(), Optional.empty());
+        side.store.release(side.at(), List.of());
 
         assertThat(side.engine.nodes()).isEqualTo(side.nodes());
     }

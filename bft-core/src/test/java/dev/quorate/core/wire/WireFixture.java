@@ -18,7 +18,9 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
+import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Beginning;
@@ -26,6 +28,7 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
@@ -145,6 +148,13 @@ final class WireFixture {
                         replica(1), REQUEST_ID, new SequenceNumber(300), Answer.byDigest(Result.ok(text("value")))),
                 new FetchProof(
                         REQUEST_ID, new ProofQuery(text("a"), Optional.of(text("b")), 100), new SequenceNumber(256), 2),
+                new FetchBackup(
+                        REQUEST_ID,
+                        FetchBackup.Kind.STATE,
+                        new SequenceNumber(256),
+                        3,
+                        NodeId.split(Bytes.wrap(new byte[NodeId.BYTES]))),
+                new BackupPart(replica(1), REQUEST_ID, true, text("part"), List.of(text("handover"))),
                 new ProofReply(replica(1), REQUEST_ID, Result.ok(text("proof"))),
                 new Watch(REQUEST_ID, Watch.Kind.POLL, KeyRange.withPrefix(text("a")), new SequenceNumber(256)),
                 new WatchReply(

@@ -11,12 +11,15 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.View;
+import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchProof;
@@ -138,6 +141,22 @@ final class WireGenerators {
                         .as(Watch::new);
             case WATCH_REPLY ->
                 Combinators.combine(replicas(), requestIds(), watchAnswers()).as(WatchReply::new);
+            case FETCH_BACKUP ->
+                Combinators.combine(
+                                requestIds(),
+                                Arbitraries.of(FetchBackup.Kind.class),
+                                sequenceNumbers(),
+                                parts(),
+                                Arbitraries.just(List.<NodeId>of()))
+                        .as(FetchBackup::new);
+            case BACKUP_PART ->
+                Combinators.combine(
+                                replicas(),
+                                requestIds(),
+                                Arbitraries.of(true, false),
+                                bytes(300),
+                                bytes(40).list().ofMaxSize(3))
+                        .as(BackupPart::new);
             case PROOF_REPLY ->
                 Combinators.combine(replicas(), requestIds(), results()).as(ProofReply::new);
             case REJOIN ->

@@ -51,6 +51,8 @@ class WireShapeTest {
                     case FETCH_PROOF -> Wire.FetchProof.getDescriptor();
                     case WATCH -> Wire.Watch.getDescriptor();
                     case WATCH_REPLY -> Wire.WatchReply.getDescriptor();
+                    case FETCH_BACKUP -> Wire.FetchBackup.getDescriptor();
+                    case BACKUP_PART -> Wire.BackupPart.getDescriptor();
                     case PROOF_REPLY -> Wire.ProofReply.getDescriptor();
                     case INSPECTION -> Wire.Inspection.getDescriptor();
                     case REJOIN -> Wire.Rejoin.getDescriptor();

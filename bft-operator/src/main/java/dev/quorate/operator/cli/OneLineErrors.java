@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -37,7 +38,20 @@ public final class OneLineErrors implements IParameterExceptionHandler, IExecuti
                         Stream.of(CliException.class, ConfigException.class, InvocationException.class),
                         Stream.of(expected))
                 .toList());
-        return program.setParameterExceptionHandler(errors).setExecutionExceptionHandler(errors);
+        IExecutionStrategy commands = program.getExecutionStrategy();
+        return program.setParameterExceptionHandler(errors)
+                .setExecutionExceptionHandler(errors)
+                .setExecutionStrategy(
+                        parsed -> requireOutput(parsed.commandSpec().commandLine(), commands.execute(parsed)));
+    }
+
+    /** Java's writers swallow errors. Without this, a command whose output hit a full disk or a closed pipe would succeed. */
+    private static int requireOutput(CommandLine program, int exitCode) {
+        if (exitCode == 0 && (program.getOut().checkError() || System.out.checkError())) {
+            print(program, "the output is incomplete: its disk is full, or its reader has closed the pipe");
+            return CliException.FAILURE;
+        }
+        return exitCode;
     }
 
     /** For what the parser found. */

@@ -1,6 +1,9 @@
 package dev.quorate.operator.cli;
 
 import java.io.PrintWriter;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** A line that tells how far it has got: overwritten on a terminal, one after the other elsewhere. */
@@ -26,6 +29,18 @@ public final class Progress {
             err.println(text);
         }
         err.flush();
+    }
+
+    /** For work that reports every small step: says one of them now and then, and none if the work is soon done. */
+    public Consumer<String> throttled() {
+        long pauseNanos = TimeUnit.MILLISECONDS.toNanos(isOnTerminal ? 200 : 2000);
+        AtomicLong last = new AtomicLong(System.nanoTime());
+        return text -> {
+            if (System.nanoTime() - last.get() >= pauseNanos) {
+                last.set(System.nanoTime());
+                say(text);
+            }
+        };
     }
 
     /** Removes the line from a terminal, so that something else can be printed. */

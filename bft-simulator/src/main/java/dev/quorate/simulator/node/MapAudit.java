@@ -114,7 +114,7 @@ final class MapAudit implements Checker {
 
     private Optional<String> applies(Effect effect) {
         if (effect instanceof Effect.ReleaseMaps release) {
-            release.leased().ifPresent(at -> spared.put(at, release.from()));
+            release.leased().forEach(at -> spared.put(at, release.from()));
         } else if (effect instanceof Effect.Report report
                 && report.notice() instanceof Notice.StateTransferFinished done) {
             fetched = done.stable();

@@ -12,8 +12,8 @@ import dev.quorate.simulator.node.CoreFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -65,7 +65,7 @@ public final class BrokenMaps {
 
     /** Deletes the map that a peer is fetching. */
     public static CoreFactory ignoringTheLease() {
-        return replacing(Effect.ReleaseMaps.class, release -> new Effect.ReleaseMaps(release.from(), Optional.empty()));
+        return replacing(Effect.ReleaseMaps.class, release -> new Effect.ReleaseMaps(release.from(), List.of()));
     }
 
     /** Keeps only the newest map, even if that is not stable. */

@@ -18,7 +18,9 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
@@ -85,6 +87,7 @@ final class ClientDriver {
 
     private final Map<ClientTimer, Future<?>> timers = new HashMap<>();
     private final OpenWatches watches = new OpenWatches();
+    private final BackupAnswers backupAnswers = new BackupAnswers();
     private final AwaitedChanges changes = new AwaitedChanges();
 
     private Future<?> asking;
@@ -194,6 +197,22 @@ final class ClientDriver {
 
     void prove(ProofQuery query, Optional<ClusterConfig> checker, CompletableFuture<byte[]> encoded) {
         start(encoded, ticket -> handleNext(new ClientEvent.Prove(ticket, query, checker)));
+    }
+
+    /** Orders the request with which a backup begins. */
+    void orderBackup(Bytes fingerprint, CompletableFuture<byte[]> checkpoint) {
+        start(checkpoint, ticket -> handleNext(new ClientEvent.Invoke(ticket, fingerprint, Request.Kind.CHECKPOINT)));
+    }
+
+    void fetchBackup(Epoch epoch, ReplicaId from, FetchBackup fetch) {
+        if (epoch.equals(cluster.epoch())) {
+            guard(() -> send(connections.get(from), core.sealer().seal(fetch)));
+        }
+    }
+
+    /** On any thread. */
+    BackupAnswers backupAnswers() {
+        return backupAnswers;
     }
 
     /** @param ifOpen runs a task on the event loop, unless the client is closed */
@@ -356,6 +375,8 @@ final class ClientDriver {
             handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
         } else if (message.message() instanceof ProofReply) {
             handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
+        } else if (message.message() instanceof BackupPart part) {
+            backupAnswers.offer(part);
         } else if (message.message() instanceof WatchReply) {
             handle(new ClientEvent.WatchReplyReceived(message.as(WatchReply.class)));
         } else if (message.message() instanceof Handover handover) {
@@ -410,12 +431,16 @@ final class ClientDriver {
         } else if (effect instanceof ClientEffect.Fail fail) {
             fail(fail.ticket(), fail.reason());
         } else if (effect instanceof ClientEffect.Contradicted lie) {
-            if (faulty.caught(lie.replica(), cluster) > 0) {
-                LOG.warn(
-                        "{}: {} is faulty: its answer differs from the one that enough others vouch for",
-                        core.id(),
-                        lie.replica());
-            }
+            onContradicted(lie.replica());
+        }
+    }
+
+    void onContradicted(ReplicaId replica) {
+        if (cluster.hasReplica(replica.value()) && faulty.caught(replica, cluster) > 0) {
+            LOG.warn(
+                    "{}: {} is faulty: its answer differs from the one that enough others vouch for",
+                    core.id(),
+                    replica);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.quorate.transport.client;
 
+import dev.quorate.core.Backup;
+import dev.quorate.core.BackupListener;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
@@ -30,6 +32,8 @@ import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.channel.TransportLimits;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -58,6 +62,7 @@ public final class ClientRuntime implements BftClient {
     private final ClientThreads threads;
     private final EventLoop loop;
     private final ClientDriver driver;
+    private final ClientBackups backups;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private ClientRuntime(
@@ -73,6 +78,7 @@ public final class ClientRuntime implements BftClient {
         this.threads = threads;
         this.loop = threads.next();
         this.driver = new ClientDriver(loop, core, rejections);
+        this.backups = new ClientBackups(core.id(), session, driver, this::run);
         ClientKey key = new ClientKey(core.id(), config, identity, nextIdentities);
         driver.start(config, new ClientSides() {
             private boolean hasNewKey;
@@ -228,6 +234,15 @@ public final class ClientRuntime implements BftClient {
             result.completeExceptionally(Failures.of(Reason.CLOSED));
         }
         return result;
+    }
+
+    @Override
+    public Backup backUp(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        if (loop.inEventLoop()) {
+            throw new IllegalStateException("a backup blocks, so do not take it in a callback of a client");
+        }
+        return backups.take(file, serviceFiles, listener);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.quorate.transport.driver;
 
 import dev.quorate.core.Epoch;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
@@ -185,6 +186,7 @@ final class InboundQueue implements Receiver {
     private boolean isForReplicas(Message message) {
         return !(message instanceof Reply
                 || message instanceof ProofReply
+                || message instanceof BackupPart
                 || message instanceof WatchReply
                 || message instanceof Inspection
                 || (message instanceof Inspect && fromReplica));

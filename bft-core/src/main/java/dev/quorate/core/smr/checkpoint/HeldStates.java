@@ -14,10 +14,11 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The checkpoint states that this replica holds for its peers: the stable one and those that may become stable (at most
- * a window's checkpoints, plus one), and one more while a peer fetches it. A lagging replica can catch up only if a
+ * a window's checkpoints, plus one), one more while a peer fetches it, and one for a backup. A lagging replica can catch up only if a
  * peer still has the stable state.
  *
  * <p>A peer leases a state by asking for its parts, and a faulty one might never stop asking. So peers that want
@@ -42,6 +43,9 @@ public final class HeldStates {
     private StateImage newest;
     /** The state that somebody is fetching; null if nobody is. */
     private SequenceNumber leased;
+
+    /** The checkpoint of a backup; it may lie ahead. */
+    private Optional<SequenceNumber> ofBackup = Optional.empty();
 
     private int leaseTicks;
     private boolean hasHeldMap;
@@ -91,9 +95,20 @@ public final class HeldStates {
         return hasHeldMap;
     }
 
-    /** The state that a peer is fetching. */
-    Optional<SequenceNumber> leased() {
-        return Optional.ofNullable(leased);
+    /** The states that a peer or a backup is fetching. */
+    List<SequenceNumber> leased() {
+        return Stream.concat(Stream.ofNullable(leased), ofBackup.stream()).toList();
+    }
+
+    /** Keeps the state at this checkpoint in place of the last one that was named, and beside the one that a peer has leased. */
+    void holdForBackup(Optional<SequenceNumber> at) {
+        ofBackup = at;
+        discard();
+    }
+
+    /** The state at a checkpoint, if it is held. */
+    Optional<StateImage> at(SequenceNumber at) {
+        return Optional.ofNullable(images.get(at));
     }
 
     /** Those above the stable checkpoint; a copy. */
@@ -113,7 +128,7 @@ public final class HeldStates {
 
     /** The root of the state at a checkpoint, if it is held. */
     Optional<Digest> rootAt(SequenceNumber at) {
-        return Optional.ofNullable(images.get(at)).map(image -> image.root(at));
+        return at(at).map(image -> image.root(at));
     }
 
     /** The state at a checkpoint for a peer that fetches it: one is kept as long as parts of it are asked for. */
@@ -168,6 +183,6 @@ public final class HeldStates {
 
     /** The window may have moved. */
     void discard() {
-        images.keySet().removeIf(at -> window.low().isAfter(at) && !at.equals(leased));
+        images.keySet().removeIf(at -> window.low().isAfter(at) && !leased().contains(at));
     }
 }

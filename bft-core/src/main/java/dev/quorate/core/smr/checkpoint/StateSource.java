@@ -2,15 +2,16 @@ package dev.quorate.core.smr.checkpoint;
 
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
-import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -66,28 +67,30 @@ public final class StateSource {
         Optional<StateImage> state = states.lease(fetch.sequenceNumber(), peer);
         if (fetch.nodes().isEmpty()) {
             Bytes content = state.map(image -> image.part(fetch.part())).orElse(Bytes.EMPTY);
-            charge(peer, content.length());
+            given.merge(peer, cost(content.length()), Long::sum);
             answer(fetch, content);
         } else {
             // Even if the state is gone: newer ones share most of its nodes.
-            charge(
-                    peer,
-                    fetch.nodes().stream()
-                            .mapToLong(id -> id.length() + NODE_BYTES)
-                            .sum());
+            given.merge(peer, cost(fetch.nodes()), Long::sum);
             reading.merge(peer, 1, Integer::sum);
             effects.add(new Effect.ReadNodes(fetch));
         }
     }
 
     /** The engine has read nodes for a peer. */
-    public void onRead(Event.NodesRead read) {
-        reading.merge(read.request().replica(), -1, Integer::sum);
-        answer(read.request(), read.content());
+    public void onRead(FetchState fetch, Bytes content) {
+        reading.merge(fetch.replica(), -1, Integer::sum);
+        answer(fetch, content);
     }
 
-    private void charge(ReplicaId peer, long bytes) {
-        given.merge(peer, Math.max(bytes, LEAST_BYTES), Long::sum);
+    /** What a part of that length takes of a budget. */
+    static long cost(long bytes) {
+        return Math.max(bytes, LEAST_BYTES);
+    }
+
+    /** What a part with these nodes takes of a budget. */
+    static long cost(List<NodeId> nodes) {
+        return cost(nodes.stream().mapToLong(id -> id.length() + NODE_BYTES).sum());
     }
 
     private void answer(FetchState fetch, Bytes content) {

@@ -111,8 +111,7 @@ public final class Execution {
         this.effects = effects;
         this.history = new History(limits.get(Limit.HISTORY_BYTES));
         this.unstable = new UnstableResults(limits);
-        this.checkpointRequests =
-                new CheckpointRequests(window, epochEnd.begin().sequenceNumber());
+        this.checkpointRequests = new CheckpointRequests(window, epochEnd.config());
     }
 
     /** What was executed last. */
@@ -222,7 +221,7 @@ public final class Execution {
     private Result answer(Request request, SequenceNumber at) {
         return request.kind() == Request.Kind.CHANGE
                 ? epochEnd.execute(request.operation(), protocolState.earliestEnd(at))
-                : checkpointRequests.execute(at);
+                : checkpointRequests.execute(request, at);
     }
 
     private void execute(ReplicaMessage ordered, SequenceNumber at) {

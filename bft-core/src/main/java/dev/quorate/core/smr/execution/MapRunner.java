@@ -4,7 +4,7 @@ import dev.quorate.core.MapStatistics;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.map.ServiceMap;
-import dev.quorate.core.message.FetchState;
+import dev.quorate.core.message.NodeRequest;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -42,7 +42,7 @@ public final class MapRunner {
         }
     }
 
-    private Event read(FetchState request) {
+    private Event read(NodeRequest request) {
         return new Event.NodesRead(
                 request,
                 map.map(own -> own.store().readForPeer(request.nodes())).orElse(Bytes.EMPTY));

@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
@@ -131,6 +132,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         SequenceNumber stableBefore = parts.window.low();
         dispatch(event);
         proceed();
+        parts.backupSource.update();
         if (parts.window.low().isAfter(stableBefore)) {
             onStable();
         } else if (mustDiscard && mayDiscard()) {
@@ -224,8 +226,10 @@ public abstract class BaseReplica implements ReplicaProtocol {
 
     /** The service's map, or its store, has answered. */
     private void onMapEvent(Event event) {
-        if (event instanceof Event.NodesRead read) {
-            parts.stateSource.onRead(read);
+        if (event instanceof Event.NodesRead read && read.request() instanceof FetchState fetch) {
+            parts.stateSource.onRead(fetch, read.content());
+        } else if (event instanceof Event.NodesRead read && read.request() instanceof FetchBackup fetch) {
+            parts.backupSource.onRead(fetch, read.content());
         } else if (event instanceof Event.ChangesRead read) {
             parts.watches.onRead(read);
         } else if (event instanceof Event.NodesImported imported) {
@@ -253,6 +257,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
             case REJOIN -> parts.rejoins.onRejoin(received.as(Rejoin.class));
             case READ -> parts.fastReads.onRead(received.as(Read.class));
             case FETCH_PROOF -> parts.proofSource.onFetch(received.as(FetchProof.class));
+            case FETCH_BACKUP -> parts.backupSource.onFetch(received.as(FetchBackup.class));
             case WATCH -> parts.watches.onWatch(received.as(Watch.class));
             default -> receive(received);
         }
@@ -262,6 +267,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
     private void recover(Event.Recovered memory) {
         parts.inherit(memory.carryover());
         parts.proofSource.recall(memory.handovers());
+        parts.backupSource.recall(memory.handovers());
         // A replica that has lost its memory cannot tell whether its own states were right.
         if (!memory.amnesic()) {
             memory.states().forEach(parts.execution::recall);
@@ -362,6 +368,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         parts.checkpoints.onTick();
         parts.stateSource.onTick();
         parts.proofSource.onTick();
+        parts.backupSource.onTick();
         parts.stateTransfer.onTick();
         parts.mapUpkeep.onTick();
         parts.backlog.onTick(isLeftBehind());

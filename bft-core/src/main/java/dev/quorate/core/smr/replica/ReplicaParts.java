@@ -14,6 +14,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.checkpoint.BackupSource;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.checkpoint.MapUpkeep;
 import dev.quorate.core.smr.checkpoint.ProofSource;
@@ -64,6 +65,7 @@ public final class ReplicaParts {
     public final StateSource stateSource;
     public final FastReads fastReads;
     final ProofSource proofSource;
+    final BackupSource backupSource;
     final HeldWatches watches;
     final Filling filling;
     final MapUpkeep mapUpkeep;
@@ -127,6 +129,7 @@ public final class ReplicaParts {
         mapUpkeep = new MapUpkeep(checkpoints, stateTransfer, effects);
         fastReads = new FastReads(config, replies, execution, effects, this::mode);
         proofSource = new ProofSource(config, self, sealer, checkpoints, effects);
+        backupSource = new BackupSource(config, self, sealer, checkpoints, execution.checkpointRequests(), effects);
         watches = new HeldWatches(self, limits, sealer, execution, effects, checkpoints::hasDiverged);
         filling = new Filling(limits, window, execution);
         replayCheck = new ReplayCheck(self, sealer, window, effects);

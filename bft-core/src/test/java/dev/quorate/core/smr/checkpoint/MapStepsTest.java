@@ -183,7 +183,8 @@ class MapStepsTest extends TestParts {
     @Test
     void theEngineReadsOnlySoManyPartsForAPeerAtATime() {
         List<NodeId> nodes = List.of(root.node());
-        FetchState request = isAsked(2, nodes).of(Effect.ReadNodes.class).get(0).request();
+        FetchState request =
+                (FetchState) isAsked(2, nodes).of(Effect.ReadNodes.class).get(0).request();
         repeat(31, () -> assertThat(isAsked(2, nodes).rejections()).isEmpty());
         parts.stateSource.onTick();
 
@@ -191,7 +192,7 @@ class MapStepsTest extends TestParts {
         assertThat(isAsked(3, nodes).rejections()).isEmpty();
 
         Bytes content = peers.readForPeer(nodes);
-        Step read = step(() -> parts.stateSource.onRead(new Event.NodesRead(request, content)));
+        Step read = step(() -> parts.stateSource.onRead(request, content));
         assertThat(read.of(Effect.Send.class).get(0).message().message())
                 .isEqualTo(new StatePart(SELF, seq(4), FIRST_MAP_PART, content, nodes));
         assertThat(isAsked(2, nodes).rejections()).isEmpty();
@@ -223,11 +224,11 @@ class MapStepsTest extends TestParts {
     @Test
     void theStoredTheLeasedAndTheFetchedStateAreNotReleased() {
         parts.checkpoints.states().add(seq(4), state);
-        assertThat(discards(8)).containsExactly(new Effect.ReleaseMaps(seq(4), Optional.empty()));
+        assertThat(discards(8)).containsExactly(new Effect.ReleaseMaps(seq(4), List.of()));
 
         isAsked(2, List.of(root.node()));
         parts.checkpoints.states().add(seq(16), state);
-        assertThat(discards(12)).containsExactly(new Effect.ReleaseMaps(seq(12), Optional.of(seq(4))));
+        assertThat(discards(12)).containsExactly(new Effect.ReleaseMaps(seq(12), List.of(seq(4))));
 
         begin(8);
         assertThat(discards(12)).isEmpty();
@@ -243,7 +244,7 @@ class MapStepsTest extends TestParts {
         assertThat(discards(12)).as("a restart would still find the state at 4").isEmpty();
 
         transfer.onInstalled();
-        assertThat(discards(16)).containsExactly(new Effect.ReleaseMaps(seq(8), Optional.empty()));
+        assertThat(discards(16)).containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
     }
 
     @Test
@@ -253,7 +254,7 @@ class MapStepsTest extends TestParts {
 
         parts.checkpoints.states().add(seq(8), state);
         assertThat(step(() -> upkeep.onStored(seq(8))).effects())
-                .containsExactly(new Effect.ReleaseMaps(seq(8), Optional.empty()));
+                .containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
 
         parts.checkpoints.states().add(seq(12), state);
         assertThat(step(() -> upkeep.onStored(seq(12))).effects()).isEmpty();

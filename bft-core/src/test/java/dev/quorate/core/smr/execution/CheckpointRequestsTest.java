@@ -2,9 +2,14 @@ package dev.quorate.core.smr.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Window;
+import dev.quorate.crypto.Bytes;
 import org.junit.jupiter.api.Test;
 
 /** K = 64. The cases that a running cluster reaches only rarely. */
@@ -12,11 +17,17 @@ class CheckpointRequestsTest {
 
     private static CheckpointRequests beginningAt(long begin) {
         SequenceNumber at = new SequenceNumber(begin);
-        return new CheckpointRequests(new Window(Limits.defaults(), at), at);
+        TestCluster cluster =
+                begin == 0 ? TestCluster.pbft(4) : TestCluster.pbft(4).renewedAt(at);
+        return new CheckpointRequests(new Window(Limits.defaults(), at), cluster.config());
     }
 
     private static long result(CheckpointRequests requests, long at) {
-        return requests.execute(new SequenceNumber(at)).value().unsafeBuffer().getLong();
+        Request request = new Request(new RequestId(new ClientId(0), 1, 1), Bytes.EMPTY, Request.Kind.CHECKPOINT);
+        return requests.execute(request, new SequenceNumber(at))
+                .value()
+                .unsafeBuffer()
+                .getLong();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.operator.AdminsCommand;
 import dev.quorate.operator.ApplyCommand;
+import dev.quorate.operator.BackupCommand;
 import dev.quorate.operator.CardCommand;
 import dev.quorate.operator.ClientsCommand;
 import dev.quorate.operator.DashCommand;
@@ -15,6 +16,7 @@ import dev.quorate.operator.SignCommand;
 import dev.quorate.operator.StatusCommand;
 import dev.quorate.operator.TopCommand;
 import dev.quorate.operator.UpgradeCommand;
+import dev.quorate.operator.VerifyBackupCommand;
 import dev.quorate.operator.VerifyCommand;
 import dev.quorate.sample.kv.cli.bench.BenchCommand;
 import dev.quorate.sample.kv.cli.demo.DemoCommand;
@@ -69,6 +71,8 @@ final class KvCommand extends KvProgram implements Runnable {
             TopCommand.class,
             DashCommand.class,
             VerifyCommand.class,
+            BackupCommand.class,
+            VerifyBackupCommand.class,
             MigrateCommand.class,
             PutCommand.class,
             GetCommand.class,

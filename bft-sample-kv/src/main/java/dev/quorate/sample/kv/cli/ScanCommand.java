@@ -1,10 +1,14 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.KvResult.Page;
 import dev.quorate.sample.kv.ProvenRange;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -19,7 +23,8 @@ import picocli.CommandLine.Spec;
         name = "scan",
         description = {
             "List keys and values in the order of the keys: one a line, with a tab between key and value.",
-            "Bytes that are not printable text are shown as \\xNN; --hex shows all in hexadecimal digits."
+            "Bytes that are not printable text are shown as \\xNN; --hex shows all in hexadecimal digits.",
+            "A long list is read in several operations, so it is no snapshot. To copy the store, use 'kv backup'."
         })
 final class ScanCommand implements Callable<Integer> {
     @Spec
@@ -37,30 +42,67 @@ final class ScanCommand implements Callable<Integer> {
     @Parameters(index = "2", arity = "0..1", paramLabel = "TO", description = "Stop before this key (default: never).")
     private String to;
 
-    @Option(
-            names = "--limit",
-            paramLabel = "N",
-            defaultValue = "100",
-            description = "List at most N entries (default: ${DEFAULT-VALUE}).")
-    private int limit;
+    @Option(names = "--limit", paramLabel = "N", description = "List only the first N entries (default: all).")
+    private Integer limit;
 
     @Override
     public Integer call() throws Exception {
         Bytes first = from == null ? Bytes.EMPTY : client.parse(from);
         Optional<Bytes> end = Optional.ofNullable(to).map(client::parse);
-        Page page = proof.isWanted() ? proven(first, end) : client.call(kv -> kv.scan(first, end, limit));
-        PrintWriter out = spec.commandLine().getOut();
-        page.entries().forEach(entry -> out.println(client.show(entry.key()) + "\t" + client.show(entry.value())));
-        if (page.more()) {
-            spec.commandLine()
-                    .getErr()
-                    .println("kv: there is more after these " + page.entries().size());
+        if (limit != null && limit < 1) {
+            throw CliException.mistake("--limit must be at least 1, not " + limit);
+        }
+        if (proof.isWanted()) {
+            listProven(first, end);
+        } else {
+            client.use(kv -> list(kv, first, end));
         }
         return 0;
     }
 
-    private Page proven(Bytes first, Optional<Bytes> end) throws IOException, InterruptedException {
-        ProvenRange range = proof.fetch(client, () -> ProvenRange.queryOfRange(first, end, limit));
-        return new Page(range.entries(), range.more());
+    /** A result has a limited size, so it asks page after page. Returns how many entries it has listed. */
+    private long list(KvClient kv, Bytes first, Optional<Bytes> end) throws InterruptedException {
+        Page page = client.await(kv.scan(first, end, wanted(0)));
+        long listed = print(page);
+        while (page.more() && wanted(listed) > 0 && !spec.commandLine().getOut().checkError()) {
+            page = client.await(kv.scan(after(page), end, wanted(listed)));
+            listed += print(page);
+        }
+        noteLimit(page, listed);
+        return listed;
+    }
+
+    private void listProven(Bytes first, Optional<Bytes> end) throws IOException, InterruptedException {
+        ProvenRange range = proof.fetch(client, () -> ProvenRange.queryOfRange(first, end, wanted(0)));
+        Page page = new Page(range.entries(), range.more());
+        int listed = print(page);
+        if (page.more() && wanted(listed) > 0) {
+            throw CliException.failure("the list is incomplete: one proof has room for only these " + listed
+                    + " entries. Prove the rest in another scan, which begins with the last key");
+        }
+        noteLimit(page, listed);
+    }
+
+    /** How many entries the next page may have. */
+    private int wanted(long listed) {
+        return (int) Math.min(KvLimits.MAX_SCAN_ENTRIES, limit == null ? Long.MAX_VALUE : limit - listed);
+    }
+
+    /** The smallest key after those of a page. */
+    private static Bytes after(Page page) {
+        Bytes last = page.entries().get(page.entries().size() - 1).key();
+        return Bytes.wrap(Arrays.copyOf(last.toArray(), last.length() + 1));
+    }
+
+    private int print(Page page) {
+        PrintWriter out = spec.commandLine().getOut();
+        page.entries().forEach(entry -> out.println(client.show(entry.key()) + "\t" + client.show(entry.value())));
+        return page.entries().size();
+    }
+
+    private void noteLimit(Page last, long listed) {
+        if (last.more() && wanted(listed) == 0) {
+            spec.commandLine().getErr().println("kv: there is more after these " + listed);
+        }
     }
 }

@@ -5,6 +5,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Committed;
@@ -84,7 +85,8 @@ public final class Grammar {
         }
         return switch (type) {
             case REQUEST -> request();
-            case READ, FETCH_PROOF, WATCH, INSPECT, INSPECTION -> choices.pick(parts.known(type, Message.class));
+            case READ, FETCH_PROOF, FETCH_BACKUP, WATCH, INSPECT, INSPECTION ->
+                choices.pick(parts.known(type, Message.class));
             case MIN_PAST -> minBft.past();
             default -> parts.seal(message(type));
         };
@@ -122,8 +124,13 @@ public final class Grammar {
             case REPLY -> reply();
             case READ_REPLY -> readReply();
             case PROOF_REPLY -> proofReply();
+            case BACKUP_PART ->
+                new BackupPart(
+                        parts.sender(),
+                        choices.pick(proposals.requests()).message().id(),
+                        LIE);
             case WATCH_REPLY -> watchReply();
-            case REQUEST, READ, FETCH_PROOF, WATCH, INSPECT, INSPECTION, MIN_PAST ->
+            case REQUEST, READ, FETCH_PROOF, FETCH_BACKUP, WATCH, INSPECT, INSPECTION, MIN_PAST ->
                 throw new IllegalArgumentException(type + " is passed on, not sealed");
         };
     }

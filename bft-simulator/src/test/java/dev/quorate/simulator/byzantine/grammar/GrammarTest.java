@@ -35,7 +35,12 @@ import org.junit.jupiter.api.Test;
 final class GrammarTest {
     private static final ReplicaId LIAR = new ReplicaId(1);
     private static final Set<MessageType> ONLY_PASSED_ON = EnumSet.of(
-            MessageType.READ, MessageType.FETCH_PROOF, MessageType.WATCH, MessageType.INSPECT, MessageType.INSPECTION);
+            MessageType.READ,
+            MessageType.FETCH_PROOF,
+            MessageType.FETCH_BACKUP,
+            MessageType.WATCH,
+            MessageType.INSPECT,
+            MessageType.INSPECTION);
 
     private final List<Verified<? extends Message>> seen = new ArrayList<>();
     private World cluster;

@@ -1,0 +1,116 @@
+package dev.quorate.core.backup;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.BackupPart;
+import dev.quorate.core.message.FetchBackup;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.proof.Evidence;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Asks all replicas for the certificate of a backup's checkpoint, once in each status interval. A new member has no handovers from
+ * before its time. So after the first valid answer, the others get one interval to bring more of them.
+ */
+final class HeadFetch {
+    private final BackupChannel channel;
+    private final ClusterConfig config;
+    private final SequenceNumber at;
+
+    /** The number of the first request to each replica. Answers to earlier ones belong to an earlier attempt. */
+    private final Map<ReplicaId, Long> firstAsked = new TreeMap<>();
+
+    /** The replicas that have sent a certificate, valid or not. */
+    private final Set<ReplicaId> answered = new TreeSet<>();
+
+    private final Set<ReplicaId> busy = new TreeSet<>();
+    private Optional<StableCertificate> certificate = Optional.empty();
+    private List<Bytes> handovers = List.of();
+    private long nextRoundMillis = Long.MIN_VALUE;
+
+    HeadFetch(BackupChannel channel, ClusterConfig config, SequenceNumber at) {
+        this.channel = channel;
+        this.config = config;
+        this.at = at;
+    }
+
+    /** Begins another round if it is time. */
+    void ask() {
+        if (certificate.isPresent() || channel.nowMillis() < nextRoundMillis) {
+            return;
+        }
+        waitOneInterval();
+        for (ClusterConfig.ReplicaInfo replica : config.replicas()) {
+            if (!answered.contains(replica.id())) {
+                FetchBackup fetch = new FetchBackup(channel.nextId(), FetchBackup.Kind.HEAD, at, 0, List.of());
+                firstAsked.putIfAbsent(replica.id(), fetch.id().number());
+                channel.send(config.epoch(), replica.id(), fetch);
+            }
+        }
+    }
+
+    private void waitOneInterval() {
+        nextRoundMillis = channel.nowMillis() + config.limits().get(Limit.STATUS_INTERVAL);
+    }
+
+    void onAnswer(BackupPart answer) {
+        ReplicaId replica = answer.replica();
+        if (answer.fetch().number() < firstAsked.getOrDefault(replica, Long.MAX_VALUE)) {
+            return;
+        }
+        if (answer.isBusy()) {
+            busy.add(replica);
+        } else if (!answer.content().isEmpty() && answered.add(replica)) {
+            verified(answer.content())
+                    .ifPresentOrElse(valid -> keep(valid, answer.handovers()), () -> channel.onWrongAnswer(replica));
+        }
+    }
+
+    private Optional<StableCertificate> verified(Bytes frame) {
+        try {
+            return Optional.of(Evidence.OF_BACKUP.certificate(frame, config))
+                    .filter(valid -> valid.sequenceNumber().equals(at));
+        } catch (InvalidProofException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void keep(StableCertificate valid, List<Bytes> offered) {
+        if (valid.checkpoints().get(0).message().next().isPresent()) {
+            return; // The epoch ends here, so the state may be migrated already. The backup starts over in the next
+            // one.
+        }
+        if (certificate.isEmpty()) {
+            certificate = Optional.of(valid);
+            waitOneInterval();
+        }
+        if (offered.size() > handovers.size()) {
+            handovers = offered;
+        }
+    }
+
+    /** Whether a correct replica holds a checkpoint for another backup, and none has brought this one's. */
+    boolean isBlocked() {
+        return certificate.isEmpty() && busy.size() > config.f();
+    }
+
+    /** Empty until it is time to go on. */
+    Optional<StableCertificate> certificate() {
+        boolean isSettled =
+                config.epoch().isFirst() || answered.size() == config.n() || channel.nowMillis() >= nextRoundMillis;
+        return isSettled ? certificate : Optional.empty();
+    }
+
+    List<Bytes> handovers() {
+        return handovers;
+    }
+}

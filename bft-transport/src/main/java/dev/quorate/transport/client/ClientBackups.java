@@ -1,0 +1,104 @@
+package dev.quorate.transport.client;
+
+import dev.quorate.core.Backup;
+import dev.quorate.core.BackupListener;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.backup.BackupChannel;
+import dev.quorate.core.backup.RunningBackup;
+import dev.quorate.core.message.BackupPart;
+import dev.quorate.core.message.FetchBackup;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Takes the backups of one client, one at a time. They run on the caller's thread, so that a slow disk blocks no event loop. */
+final class ClientBackups implements BackupChannel {
+    private final ClientId client;
+    private final long session;
+    private final ClientDriver driver;
+    private final Predicate<Runnable> onLoop;
+
+    /** Guarded by {@link BackupAnswers#open}. */
+    private long lastNumber;
+
+    /** @param onLoop has the event loop run a task, and returns false if the client is closed */
+    ClientBackups(ClientId client, long session, ClientDriver driver, Predicate<Runnable> onLoop) {
+        this.client = client;
+        this.session = session;
+        this.driver = driver;
+        this.onLoop = onLoop;
+    }
+
+    Backup take(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        driver.backupAnswers().open();
+        try {
+            return RunningBackup.take(this, file, serviceFiles, listener);
+        } finally {
+            driver.backupAnswers().close();
+        }
+    }
+
+    @Override
+    public ClusterConfig cluster() {
+        return driver.cluster();
+    }
+
+    @Override
+    public SequenceNumber order(ClusterConfig config) throws InterruptedException {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        Bytes fingerprint = config.fingerprint().toBytes();
+        requireOpen(onLoop.test(() -> driver.orderBackup(fingerprint, result)));
+        try {
+            return new SequenceNumber(ByteBuffer.wrap(result.get()).getLong());
+        } catch (ExecutionException e) {
+            throw (InvocationException) e.getCause();
+        }
+    }
+
+    @Override
+    public RequestId nextId() {
+        return new RequestId(client, session, ++lastNumber);
+    }
+
+    @Override
+    public void send(Epoch epoch, ReplicaId to, FetchBackup fetch) {
+        boolean unused = onLoop.test(() -> driver.fetchBackup(epoch, to, fetch));
+    }
+
+    @Override
+    public Optional<BackupPart> receive(long timeoutMillis) throws InterruptedException {
+        requireOpen(onLoop.test(() -> {}));
+        return driver.backupAnswers().take(timeoutMillis);
+    }
+
+    @Override
+    public void onWrongAnswer(ReplicaId replica) {
+        boolean unused = onLoop.test(() -> driver.onContradicted(replica));
+    }
+
+    @Override
+    public long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    private static void requireOpen(boolean isOpen) {
+        if (!isOpen) {
+            throw Failures.of(Reason.CLOSED);
+        }
+    }
+}
