@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,12 @@ public final class ChangeText {
         }
         if (before.fastReads() != next.fastReads()) {
             lines.add("fast reads are " + (next.fastReads() ? "allowed" : "not allowed any more"));
+        }
+        List<PublicKey> administrators = before.administrators().keys();
+        for (int place = 0; place < administrators.size(); place++) {
+            if (!next.administrators().keys().contains(administrators.get(place))) {
+                lines.add("administrator " + place + " is removed");
+            }
         }
         if (!before.administrators().equals(next.administrators())) {
             lines.add("the next change needs " + signatures(next));
@@ -131,6 +138,14 @@ public final class ChangeText {
         Optional<String> willBe = next.usig().map(kind);
         if (willBe.isPresent() && !willBe.equals(was)) {
             lines.add("the trusted counters are of the kind " + willBe.get());
+        } else if (willBe.isPresent()) {
+            for (ReplicaInfo replica : next.replicas()) {
+                long generation = next.usig().get().identity(replica.id()).epoch();
+                before.replicaNumbered(replica.number())
+                        .filter(known ->
+                                before.usig().get().identity(known.id()).epoch() < generation)
+                        .ifPresent(known -> lines.add("replica " + known.number() + " gets another trusted counter"));
+            }
         }
     }
 

@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -288,16 +287,19 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * The number of the first client whose key is in this folder. Clients that were revoked come last.
+     * The number of the client that this folder uses by default: the only one whose key is here, or else 0. Keys of revoked
+     * clients count only if there is no other.
      *
-     * @throws ConfigException if there is none
+     * @throws ConfigException if there is no client's key, or there are several and none is that of client 0
      */
     public int ownClient(ClusterConfig cluster) throws IOException {
-        List<Integer> numbers = new ArrayList<>(numbersOfKeys(Role.CLIENT));
-        Set<Integer> admitted =
-                cluster.clients().stream().map(client -> client.id().value()).collect(Collectors.toSet());
-        numbers.sort(Comparator.comparing(number -> !admitted.contains(number)));
-        return first(numbers, Role.CLIENT);
+        List<Integer> all = numbersOfKeys(Role.CLIENT);
+        Set<Integer> ids = cluster.clients().stream().map(client -> client.id().value()).collect(Collectors.toSet());
+        List<Integer> admitted = all.stream().filter(ids::contains).toList();
+        if (admitted.size() > 1 && admitted.get(0) != 0) {
+            throw new ConfigException("there is no key file " + clientKey(0) + ", but " + admitted.size() + " other clients have keys there; choose one by its number (--client)");
+        }
+        return first(admitted.isEmpty() ? all : admitted, Role.CLIENT);
     }
 
     private int first(List<Integer> numbers, Role role) throws IOException {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -67,6 +68,45 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
             }
         }
         return new SignedChange(configuration, own);
+    }
+
+    /**
+     * The same change with one more signature. The signer's key may stay outside this process, for example in a hardware
+     * module. {@link #of} makes a change without signatures if it is given no administrators.
+     *
+     * @throws ConfigException if the signer is not one of the administrators
+     */
+    public SignedChange withSignatureOf(ClusterConfig inForce, Signer administrator) {
+        return withSignature(inForce, Bytes.wrap(administrator.sign(signed(inForce, configuration))));
+    }
+
+    /** What an administrator signs, as it is and without hashing it first. */
+    public Bytes bytesToSign(ClusterConfig inForce) {
+        return Bytes.wrap(signed(inForce, configuration));
+    }
+
+    /**
+     * The same change with a signature of {@link #bytesToSign} that another program has made.
+     *
+     * @throws ConfigException if no administrator's key verifies it
+     */
+    public SignedChange withSignature(ClusterConfig inForce, Bytes signature) {
+        byte[] content = signed(inForce, configuration);
+        List<PublicKey> signers = signers(inForce);
+        for (int place = 0; place < signers.size(); place++) {
+            if (verifies(signers.get(place), content, signature)) {
+                return with(new SignedChange(configuration, new TreeMap<>(Map.of(place, signature))));
+            }
+        }
+        throw new ConfigException("this is not a signature of this change by a key that may change this cluster");
+    }
+
+    private static boolean verifies(PublicKey key, byte[] content, Bytes signature) {
+        try {
+            return SignatureScheme.named(key.scheme()).verifier(key).verify(content, signature.unsafeArray());
+        } catch (InvalidKeyException e) {
+            return false;
+        }
     }
 
     /** The same change with the signatures of both. */

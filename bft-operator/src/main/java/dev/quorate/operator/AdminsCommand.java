@@ -1,6 +1,9 @@
 package dev.quorate.operator;
 
 import dev.quorate.core.Administrators;
+import dev.quorate.core.Card;
+import dev.quorate.core.Card.Role;
+import dev.quorate.core.ClientId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
@@ -19,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "admins",
         description = {
-            "Make new keys for administrators, in the place of those that a running cluster has.",
-            "A cluster without administrators needs the keys of a quorum of its replicas: copy them here."
+            "Add or remove administrators of a running cluster, or replace all of them with new keys.",
+            "In a cluster without administrators, a quorum of the replicas' keys signs this change, each on its own machine with '${ROOT-COMMAND-NAME} sign'."
         })
 public final class AdminsCommand implements Callable<Integer> {
     @Spec
@@ -44,21 +47,80 @@ public final class AdminsCommand implements Callable<Integer> {
     private List<Bytes> madeElsewhere = List.of();
 
     @Option(
+            names = "--add",
+            paramLabel = "CARD",
+            description = "Admit this card, and keep the other administrators; repeat it for each.")
+    private List<Path> added = List.of();
+
+    @Option(
+            names = "--remove",
+            paramLabel = "N",
+            description =
+                    "Remove the administrator that '${ROOT-COMMAND-NAME} fingerprint' shows with this number, and keep the others; repeat it for each.")
+    private List<Integer> removed = List.of();
+
+    @Option(
             names = "--threshold",
             paramLabel = "M",
-            defaultValue = "1",
-            description = "How many have to sign a change (default: ${DEFAULT-VALUE}).")
-    private int threshold;
+            description =
+                    "How many have to sign a change. Required with --add and --remove; otherwise the default is 1.")
+    private Integer threshold;
+
+    @Option(names = "--keep", description = "Keep all administrators, and change only the threshold.")
+    private boolean keep;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (keep || !added.isEmpty() || !removed.isEmpty()) {
+            amend();
+        } else {
+            replaceAll();
+        }
+        return 0;
+    }
+
+    private void amend() throws IOException, InterruptedException {
+        if (threshold == null || admins != null || !madeElsewhere.isEmpty()) {
+            throw CliException.mistake(
+                    "--add, --remove and --keep need --threshold, and do not go with --admins or --key");
+        }
+        options.carryOut(spec, pending -> {
+            List<PublicKey> keys = remaining(pending.inForce().administrators().keys());
+            int client = pending.newClientNumber(true);
+            for (Path file : added) {
+                Card card = Admission.load(file, pending, Role.ADMIN);
+                keys.add(Admission.administrator(pending, card));
+                if (card.key(Role.CLIENT).isPresent()) {
+                    pending.change()
+                            .addClient(new ClientId(client++), card.keys().get(Role.CLIENT));
+                }
+            }
+            InitCommand.requireRange("--threshold", threshold, 1, keys.size());
+            pending.change().administrators(threshold, keys);
+        });
+    }
+
+    private List<PublicKey> remaining(List<PublicKey> current) {
+        List<PublicKey> keys = new ArrayList<>(current);
+        for (int number : removed) {
+            if (number < 0 || number >= current.size()) {
+                throw CliException.mistake(
+                        "there is no administrator " + number + "; the cluster has " + current.size() + ", from 0");
+            }
+            keys.remove(current.get(number));
+        }
+        return keys;
+    }
+
+    private void replaceAll() throws IOException, InterruptedException {
         int count = admins != null ? admins : Math.max(1, madeElsewhere.size());
         if (count < Math.max(1, madeElsewhere.size()) || count > Administrators.MAX_KEYS) {
             throw CliException.mistake(
                     "--admins has to be from 1 to " + Administrators.MAX_KEYS + ", and count each --key");
         }
-        options.carryOut(spec, pending -> pending.change().administrators(threshold, keys(pending, count)));
-        return 0;
+        int needed = threshold == null ? 1 : threshold;
+        InitCommand.requireRange("--threshold", needed, 1, count);
+        options.carryOut(spec, pending -> pending.change().administrators(needed, keys(pending, count)));
     }
 
     private List<PublicKey> keys(PendingChange pending, int count) throws IOException {

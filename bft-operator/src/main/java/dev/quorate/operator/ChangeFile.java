@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
@@ -40,7 +41,7 @@ record ChangeFile(Path path) {
             return change.next(inForce);
         } catch (IllegalArgumentException | ConfigException e) {
             throw CliException.mistake(
-                    path + " cannot follow the configuration here; is that the current one? "
+                    path + " does not apply to this cluster.yaml; is that the current one? "
                             + Text.escape(e.getMessage()),
                     e);
         }
@@ -54,7 +55,7 @@ record ChangeFile(Path path) {
                     + " holds another change that waits for signatures; carry that out first, or delete it");
         }
         SignedChange all = there.with(signed);
-        Files.write(path, all.encode().toArray());
+        PrivateFiles.giveToFolderOwner(Files.write(path, all.encode().toArray()));
         return all;
     }
 }

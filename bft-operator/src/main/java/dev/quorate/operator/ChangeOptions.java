@@ -8,22 +8,28 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SignedChange;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.StatusProbe;
+import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.WrongAnswers;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +55,14 @@ class ChangeOptions {
 
     @Option(names = "--dry-run", description = "Say what would happen, and change nothing.")
     private boolean dryRun;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            defaultValue = "60",
+            converter = Seconds.class,
+            description = "How long to wait for replicas, before the change and after it (default: ${DEFAULT-VALUE}).")
+    private Duration wait;
 
     /** For the commands that can replace a replica, or lock somebody out. */
     static final class Risky extends ChangeOptions {
@@ -77,10 +91,10 @@ class ChangeOptions {
         return new ClusterFolder(key.path());
     }
 
-    /** Makes a change, has the keys in the folder sign it, and waits until it is in force. Returns what is then. */
+    /** Makes a change, has the keys in the folder sign it, and waits until it has {@linkplain ChangeOutcome succeeded}. Returns the new configuration, or the current one after a dry run. */
     ClusterConfig carryOut(CommandSpec spec, Plan plan) throws IOException, InterruptedException {
         try (BftClient client = key.connect(key.config(spec));
-                FileChannel lock = FileChannel.open(key.path().resolve(LOCK), CREATE, WRITE)) {
+                FileChannel lock = openLock()) {
             PendingChange pending = begin(spec, client, lock);
             ClusterConfig inForce = pending.inForce();
             ChangeFile file = ChangeFile.in(folder(), inForce);
@@ -111,7 +125,7 @@ class ChangeOptions {
             }
             requireSignatures(spec, inForce, signed, file);
             try {
-                return carryOut(spec, client, signed);
+                return carryOut(spec, client, pending, signed);
             } catch (InvocationException e) {
                 if (e.reason() == Reason.REFUSED) {
                     pending.discard();
@@ -125,7 +139,7 @@ class ChangeOptions {
     ClusterConfig carryOut(CommandSpec spec, ChangeFile file) throws IOException, InterruptedException {
         SignedChange signed = file.read();
         try (BftClient client = key.connect(key.config(spec));
-                FileChannel lock = FileChannel.open(key.path().resolve(LOCK), CREATE, WRITE)) {
+                FileChannel lock = openLock()) {
             PendingChange pending = begin(spec, client, lock);
             try {
                 check(spec, client, pending, file.next(signed, pending.inForce()));
@@ -136,8 +150,15 @@ class ChangeOptions {
                 return pending.inForce();
             }
             requireSignatures(spec, pending.inForce(), signed, file);
-            return carryOut(spec, client, signed);
+            return carryOut(spec, client, pending, signed);
         }
+    }
+
+    private FileChannel openLock() throws IOException {
+        Path file = key.path().resolve(LOCK);
+        FileChannel.open(file, CREATE, WRITE).close();
+        PrivateFiles.giveToFolderOwner(file);
+        return FileChannel.open(file, WRITE);
     }
 
     /** Asks the replicas. The folder learns of changes that it has missed, also of one whose command was interrupted. */
@@ -150,7 +171,13 @@ class ChangeOptions {
         ClusterConfig inForce = client.cluster();
         folder().keep(inForce);
         return new PendingChange(
-                folder(), inForce, answers, ClusterChange.of(inForce), new ArrayList<>(), new Waiting(spec));
+                folder(),
+                inForce,
+                answers,
+                ClusterChange.of(inForce),
+                new ArrayList<>(),
+                new HashSet<>(),
+                new Waiting(spec, wait));
     }
 
     private void check(CommandSpec spec, BftClient client, PendingChange pending, ClusterConfig next)
@@ -162,10 +189,9 @@ class ChangeOptions {
         VersionPreflight.require(pending.inForce(), next, pending.answers(), isForced());
         preflight.requireTolerance(pending.answers(), isForced());
         if (!isForced()) {
-            preflight.requireNextKeys(folder(), key.client(pending.inForce()));
+            preflight.requireNextKeys(folder(), key.client(pending.inForce()), pending.provenKeys());
         }
-        preflight.awaitQuorum(
-                client, pending.answers(), isForced() ? List.of() : preflight.atRisk(folder()), pending.waiting());
+        preflight.awaitQuorum(client, isForced() ? List.of() : preflight.atRisk(folder()), pending.waiting());
     }
 
     private static boolean isComplete(SignedChange signed, ClusterConfig inForce) {
@@ -185,7 +211,27 @@ class ChangeOptions {
         }
     }
 
-    private ClusterConfig carryOut(CommandSpec spec, BftClient client, SignedChange signed)
+    private ClusterConfig carryOut(CommandSpec spec, BftClient client, PendingChange pending, SignedChange signed)
+            throws IOException, InterruptedException {
+        ClusterConfig before = pending.inForce();
+        ClusterConfig next = submit(spec, client, signed);
+        PrintWriter out = spec.commandLine().getOut();
+        ChangePreflight preflight = new ChangePreflight(before, next);
+        if (preflight.admitsOthers(folder())) {
+            out.println("fingerprint: " + Fingerprint.of(next, key.path()));
+            out.println("a party with a card needs it to join, and "
+                    + Text.escape(String.join(" and ", Fingerprint.files(key.path()))));
+        }
+        if (preflight.keepsClient(folder(), key.client(before))) {
+            new ChangeOutcome(before, next, pending.answers().keySet()).await(client, new Waiting(spec, wait));
+        } else {
+            out.println(
+                    "this folder's client has lost access, so check with 'status' elsewhere that all replicas answer");
+        }
+        return next;
+    }
+
+    private ClusterConfig submit(CommandSpec spec, BftClient client, SignedChange signed)
             throws IOException, InterruptedException {
         ClusterConfig inForce = client.cluster();
         Progress progress = new Progress(spec);

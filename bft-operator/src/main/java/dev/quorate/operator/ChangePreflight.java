@@ -1,23 +1,30 @@
 package dev.quorate.operator;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.Card.Role;
 import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SignedChange;
+import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** What a change means for a cluster: what its operator has to know, and whether enough replicas will work afterwards. */
@@ -61,16 +68,45 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
     }
 
     /** Requires that the folder can send and sign the next change, too: a key that is not there may be a wrong one. */
-    void requireNextKeys(ClusterFolder folder, int client) throws IOException {
-        if (!has(() -> folder.clientIdentity(next, client))) {
+    void requireNextKeys(ClusterFolder folder, int client, Set<PublicKey> proven) throws IOException {
+        if (!keepsClient(folder, client)) {
             throw CliException.mistake("nothing has been changed: client " + client
                     + " sends this change, and could not send the next one from here; choose another with --client");
         }
-        if (!next.administrators().equals(inForce.administrators())
-                && folder.signers(next).size() < SignedChange.needed(next)) {
-            throw CliException.mistake("nothing has been changed: if the new administrators' keys that are not here are"
-                    + " wrong, nobody can change the cluster any more; check them, and use --force");
+        if (next.administrators().equals(inForce.administrators())) {
+            return;
         }
+        Set<PublicKey> known = new HashSet<>(proven);
+        known.addAll(inForce.administrators().keys());
+        for (int number : folder.numbersOfKeys(Role.ADMIN)) {
+            known.add(ClusterFolder.publicKey(folder.administratorKey(number), next.signatureScheme()));
+        }
+        if (next.administrators().keys().stream().filter(known::contains).count() < SignedChange.needed(next)) {
+            throw CliException.mistake("nothing has been changed: cannot check the administrators' keys that are on"
+                    + " other machines, and wrong ones would block all later changes; check them, and use --force");
+        }
+    }
+
+    /** Whether the folder has the key that the next configuration lists for this client. */
+    boolean keepsClient(ClusterFolder folder, int client) throws IOException {
+        return has(() -> folder.clientIdentity(next, client));
+    }
+
+    /** Whether a replica, a client or an administrator joins whose key is not in this folder. */
+    boolean admitsOthers(ClusterFolder folder) throws IOException {
+        boolean replica = next.replicas().stream()
+                .map(ReplicaInfo::number)
+                .anyMatch(number ->
+                        inForce.replicaNumbered(number).isEmpty() && !Files.exists(folder.replicaKey(number)));
+        boolean client = next.clients().stream()
+                .map(admitted -> admitted.id().value())
+                .anyMatch(
+                        number -> inForce.clientNumbered(number).isEmpty() && !Files.exists(folder.clientKey(number)));
+        List<PublicKey> administrators = next.administrators().keys();
+        return replica
+                || client
+                || (!inForce.administrators().keys().containsAll(administrators)
+                        && folder.signers(next).size() < administrators.size());
     }
 
     /** Whether the quorum that ends the epoch might consist only of replicas that leave or are faulty. See docs/epochs.md. */
@@ -105,33 +141,29 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
     }
 
     /**
-     * Waits until a quorum of the next configuration works and has the state. With fewer, no other change could undo this one.
+     * Waits until a quorum of the next configuration is {@linkplain ClusterHealth ready}. With fewer, no other change could undo this one.
      *
      * @param atRisk these do not count
      */
-    void awaitQuorum(BftClient client, Map<ReplicaId, ReplicaStatus> answers, List<Integer> atRisk, Waiting waiting)
-            throws InterruptedException {
-        long ready = ready(answers, atRisk);
-        while (ready < quorum()) {
-            String lacking = "of these %d replicas %d have to work, and now %d do".formatted(next.n(), quorum(), ready)
-                    + (atRisk.isEmpty() ? "" : ", apart from " + atRisk + ", which a wrong key or address would stop");
+    void awaitQuorum(BftClient client, List<Integer> atRisk, Waiting waiting) throws InterruptedException {
+        for (long ready = ready(client, atRisk); ready < quorum(); ready = ready(client, atRisk)) {
+            String lacking = "the new configuration needs " + quorum() + " ready replicas, found " + ready
+                    + (atRisk.isEmpty() ? "" : " apart from " + atRisk + ", which a wrong key or address would stop");
             boolean mayComeRight = staying().count() - atRisk.size() >= quorum();
             if (!mayComeRight || !waiting.pause(lacking)) {
                 throw CliException.failure("nothing has been changed: " + lacking
-                        + (mayComeRight ? "; start the others first" : "; change fewer at once")
+                        + (mayComeRight ? "; 'status' shows why the others are not ready" : "; change fewer at once")
                         + (atRisk.isEmpty() ? "" : ", or use --force"));
             }
-            ready = ready(StatusProbe.ask(client, ChangeOptions.ANSWERS), atRisk);
         }
     }
 
-    private long ready(Map<ReplicaId, ReplicaStatus> answers, List<Integer> atRisk) {
-        return staying()
-                .filter(replica -> !atRisk.contains(replica.number()))
-                .map(replica -> answers.get(replica.id()))
-                .filter(status -> status != null
-                        && status.rejoining().isEmpty()
-                        && status.executed().compareTo(inForce.epoch().begin()) >= 0)
+    private long ready(BftClient client, List<Integer> atRisk) throws InterruptedException {
+        Map<ReplicaId, ReplicaStatus> answers = StatusProbe.askUntil(client, Duration.ZERO, health -> true);
+        ClusterConfig now = client.cluster();
+        return ClusterHealth.of(now, answers).ready().stream()
+                .map(now::replica)
+                .filter(replica -> stays(replica) && !atRisk.contains(replica.number()))
                 .count();
     }
 

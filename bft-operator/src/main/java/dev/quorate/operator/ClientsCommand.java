@@ -1,12 +1,12 @@
 package dev.quorate.operator;
 
+import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -62,13 +62,23 @@ public final class ClientsCommand implements Callable<Integer> {
                         "The public part of its key, if '${ROOT-COMMAND-NAME} keys new' made that on its machine.")
         private Bytes key;
 
+        @Mixin
+        private Admission admission;
+
         @Override
         public Integer call() throws IOException, InterruptedException {
+            if (admission.hasCard()) {
+                if (key != null || !numbers.isEmpty()) {
+                    throw CliException.mistake("--card does not go with --key or a number");
+                }
+                options.carryOut(spec, pending -> admission.admit(pending, Role.CLIENT));
+                return 0;
+            }
             if (key != null && numbers.size() > 1) {
                 throw CliException.mistake("--key is for one client");
             }
             options.carryOut(spec, pending -> {
-                for (int number : numbers.isEmpty() ? List.of(next(pending)) : numbers) {
+                for (int number : numbers.isEmpty() ? List.of(pending.newClientNumber(key == null)) : numbers) {
                     if (pending.inForce().clientNumbered(number).isPresent()) {
                         throw CliException.mistake("there is a client " + number + " already");
                     }
@@ -79,19 +89,6 @@ public final class ClientsCommand implements Callable<Integer> {
                 }
             });
             return 0;
-        }
-
-        /** The key of a client that was revoked may still be here, where the new one would go. */
-        private int next(PendingChange pending) {
-            int number = pending.inForce().clients().stream()
-                            .mapToInt(client -> client.id().value())
-                            .max()
-                            .orElse(-1)
-                    + 1;
-            while (key == null && Files.exists(pending.folder().clientKey(number))) {
-                number++;
-            }
-            return number;
         }
     }
 

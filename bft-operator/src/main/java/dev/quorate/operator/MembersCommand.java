@@ -4,22 +4,19 @@ import dev.quorate.core.Address;
 import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
-import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.ReplicaId;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
-import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -35,7 +32,8 @@ import picocli.CommandLine.Spec;
             MembersCommand.Add.class,
             MembersCommand.Remove.class,
             MembersCommand.Replace.class,
-            MembersCommand.Move.class
+            MembersCommand.Move.class,
+            MembersCommand.NewUsig.class
         })
 public final class MembersCommand implements Callable<Integer> {
     @Spec
@@ -66,72 +64,6 @@ public final class MembersCommand implements Callable<Integer> {
                 .formatted(config.protocol().configName(), config.epoch(), config.n(), config.f());
     }
 
-    /** The number of a replica that was never there, also if the files of one that was removed are still here. */
-    private static int newNumber(ClusterFolder folder, ClusterConfig inForce, boolean makesKey) {
-        int number =
-                inForce.replicas().stream().mapToInt(ReplicaInfo::number).max().orElse(-1) + 1;
-        while ((makesKey && Files.exists(folder.replicaKey(number))) || Files.exists(folder.storeDirectory(number))) {
-            number++;
-        }
-        return number;
-    }
-
-    /** A replica that joins: one more, or in the place of another. */
-    static final class Newcomer {
-        @Option(
-                names = "--key",
-                paramLabel = "HEX",
-                converter = HexBytes.class,
-                description =
-                        "The public part of its key, if '${ROOT-COMMAND-NAME} keys new' made that on its machine.")
-        private Bytes key;
-
-        @Option(
-                names = "--identity",
-                paramLabel = "HEX",
-                converter = HexBytes.class,
-                description = "With minbft: what '${ROOT-COMMAND-NAME} keys usig' has shown on its machine.")
-        private Bytes usig;
-
-        private int number;
-
-        /** Chooses its number, and makes its files. Returns its key. */
-        private PublicKey prepare(PendingChange pending) throws IOException, InterruptedException {
-            number = newNumber(pending.folder(), pending.inForce(), key == null);
-            PublicKey made = pending.newKey(pending.folder().replicaKey(number), key);
-            if (key == null) {
-                pending.folder().neverStarted(number);
-                pending.made().add(pending.folder().firstStart(number));
-            }
-            if (pending.inForce().usig().isPresent()) {
-                prepareUsig(pending, UsigChoice.of(pending.inForce().usig().get()));
-            }
-            return made;
-        }
-
-        private void prepareUsig(PendingChange pending, UsigChoice choice) throws IOException, InterruptedException {
-            if (usig != null) {
-                pending.change().usig(number, UsigIdentity.decode(usig));
-            } else if (key == null) {
-                NewUsigs.make(pending, number, choice);
-            } else {
-                throw CliException.mistake("replica " + number + " needs a trusted counter, too: make it where its key"
-                        + " is, with 'keys usig', and give what that shows with --identity");
-            }
-        }
-
-        private void sayHowToStart(CommandSpec spec, ChangeOptions options, ClusterConfig next) {
-            next.replicaNumbered(number)
-                    .ifPresent(added -> spec.commandLine()
-                            .getOut()
-                            .println("Start it with this cluster.yaml"
-                                    + Program.of(spec)
-                                            .startCommand(options.folder().path(), number)
-                                            .map(": "::concat)
-                                            .orElse("")));
-        }
-    }
-
     /** {@code members add}. */
     @Command(name = "add", description = "Add a replica. It starts with the current cluster.yaml, and gets the state.")
     static final class Add implements Callable<Integer> {
@@ -143,9 +75,10 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Parameters(
                 index = "1",
+                arity = "0..1",
                 paramLabel = "ADDRESS",
                 converter = AddressArgument.class,
-                description = AddressArgument.DESCRIPTION)
+                description = Newcomer.ADDRESS)
         private Address address;
 
         @Mixin
@@ -153,11 +86,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            ClusterConfig next = options.carryOut(spec, pending -> {
-                PublicKey key = newcomer.prepare(pending);
-                pending.change().addReplica(newcomer.number, address.host(), address.port(), key);
-            });
-            newcomer.sayHowToStart(spec, options, next);
+            newcomer.join(spec, options, address, Optional.empty());
             return 0;
         }
     }
@@ -197,9 +126,10 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Parameters(
                 index = "2",
+                arity = "0..1",
                 paramLabel = "ADDRESS",
                 converter = AddressArgument.class,
-                description = AddressArgument.DESCRIPTION)
+                description = Newcomer.ADDRESS)
         private Address address;
 
         @Mixin
@@ -207,12 +137,51 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            ClusterConfig next = options.carryOut(spec, pending -> {
-                ReplicaId place = pending.idOf(leaving);
-                PublicKey key = newcomer.prepare(pending);
-                pending.change().replaceReplica(place, newcomer.number, address.host(), address.port(), key);
+            newcomer.join(spec, options, address, Optional.of(leaving));
+            return 0;
+        }
+    }
+
+    /** {@code members usig}. */
+    @Command(
+            name = "usig",
+            description =
+                    "Accept a new trusted counter for a replica that has lost its own, and cannot make one that the others trust.")
+    static final class NewUsig implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        private int number;
+
+        @Parameters(
+                index = "2",
+                paramLabel = "HEX",
+                converter = HexBytes.class,
+                description = "The identity of the new counter, such as 'usig-isolated init --epoch' prints it.")
+        private Bytes encoded;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            options.carryOut(spec, pending -> {
+                UsigConfig usigs = pending.inForce()
+                        .usig()
+                        .orElseThrow(() -> CliException.mistake("pbft has no trusted counters"));
+                long generation = usigs.identity(pending.idOf(number)).epoch();
+                UsigIdentity identity = UsigIdentity.decode(encoded);
+                if (identity.epoch() <= generation) {
+                    throw CliException.mistake("the new counter needs a generation above " + generation + ", not "
+                            + identity.epoch() + "; make it with --epoch " + (generation + 1));
+                }
+                // One that the other replicas cannot verify would stop them.
+                UsigChoice.of(usigs)
+                        .find()
+                        .verifier(new UsigContext(pending.folder().usigDirectory(number), usigs.settings()), identity);
+                pending.change().usig(number, identity);
             });
-            newcomer.sayHowToStart(spec, options, next);
             return 0;
         }
     }

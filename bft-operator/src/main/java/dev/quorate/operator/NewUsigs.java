@@ -3,6 +3,7 @@ package dev.quorate.operator;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.UsigChoice;
@@ -105,6 +106,7 @@ final class NewUsigs {
         UsigIdentity made = renew(choice.find(), new UsigContext(directory, choice.settings()), epoch);
         Files.createDirectories(directory);
         Files.write(file, List.of(String.valueOf(epoch), kind, made.encode().toHex()));
+        PrivateFiles.giveToFolderOwner(directory);
         return made;
     }
 

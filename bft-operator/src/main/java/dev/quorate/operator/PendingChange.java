@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  *
  * @param answers of the replicas that run
  * @param made files and folders that are of no use if nothing comes of it
+ * @param provenKeys keys that are not in the folder, but have signed a card
  */
 record PendingChange(
         ClusterFolder folder,
@@ -28,6 +30,7 @@ record PendingChange(
         Map<ReplicaId, ReplicaStatus> answers,
         ClusterChange change,
         List<Path> made,
+        Set<PublicKey> provenKeys,
         Waiting waiting) {
     /** The id of the replica with that number. */
     ReplicaId idOf(int number) {
@@ -37,6 +40,23 @@ record PendingChange(
     /** Whether a replica would find what is made for it here. Its key does not show that: it may be a mere copy. */
     boolean runsHere(int replica) {
         return Files.exists(folder.storeDirectory(replica));
+    }
+
+    /**
+     * The number of a new client.
+     *
+     * @param avoidsFiles whether to skip the numbers of key files in the folder, which revoked clients may have left
+     */
+    int newClientNumber(boolean avoidsFiles) throws IOException {
+        int number = inForce.clients().stream()
+                        .mapToInt(client -> client.id().value())
+                        .max()
+                        .orElse(-1)
+                + 1;
+        while (avoidsFiles && PrivateFiles.exists(folder.clientKey(number))) {
+            number++;
+        }
+        return number;
     }
 
     /** Makes a key in that file, and returns its public part; or that which was made elsewhere, if it is given. */

@@ -3,6 +3,7 @@ package dev.quorate.operator;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
@@ -12,6 +13,7 @@ import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -75,6 +77,10 @@ final class RotateCommand implements Callable<Integer> {
             return new Member(name.startsWith("replica"), Integer.parseInt(name.substring(name.indexOf('-') + 1)));
         }
 
+        String name() {
+            return (isReplica ? "replica-" : "client-") + number;
+        }
+
         Path file(ClusterFolder folder) {
             return isReplica ? folder.replicaKey(number) : folder.clientKey(number);
         }
@@ -86,9 +92,21 @@ final class RotateCommand implements Callable<Integer> {
             throw CliException.mistake("--key is for one member");
         }
         do {
-            options.carryOut(spec, this::planStep);
+            try {
+                options.carryOut(spec, this::planStep);
+            } catch (CliException | InvocationException e) {
+                sayWhoIsLeft();
+                throw e;
+            }
         } while (!steps.isEmpty());
         return 0;
+    }
+
+    private void sayWhoIsLeft() {
+        if (steps != null && !steps.isEmpty()) {
+            String left = steps.stream().flatMap(List::stream).map(Member::name).collect(Collectors.joining(" "));
+            spec.commandLine().getOut().println("stopped; these were not tried, and keep their keys: " + left);
+        }
     }
 
     private void planStep(PendingChange pending) throws IOException {
@@ -161,12 +179,25 @@ final class RotateCommand implements Callable<Integer> {
     }
 
     private void rotate(PendingChange pending, Member member) throws IOException {
-        PublicKey next = nextKey(pending, ClusterFolder.next(member.file(pending.folder())));
+        Path file = member.file(pending.folder());
+        PublicKey next = nextKey(pending, ClusterFolder.next(file));
+        if (key == null && !options.isForced()) {
+            requireSameOwner(file, ClusterFolder.next(file));
+        }
         if (member.isReplica()) {
             pending.change().replicaKey(pending.idOf(member.number()), next);
         } else {
             pending.change()
                     .clientKey(client(pending.inForce(), member.number()).id(), next);
+        }
+    }
+
+    /** Only its owner can read a key. */
+    private static void requireSameOwner(Path old, Path next) throws IOException {
+        UserPrincipal owner = Files.getOwner(old);
+        if (!Files.getOwner(next).equals(owner)) {
+            throw CliException.mistake("nothing has been changed: " + old + " belongs to " + owner.getName()
+                    + ", who could not read the new key; run the command as that user");
         }
     }
 

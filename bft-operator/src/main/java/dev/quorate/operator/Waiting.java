@@ -6,13 +6,13 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Waits for replicas that have just started, or are still behind the last change, and shows the reason. */
 final class Waiting {
-    private static final Duration LONGEST = Duration.ofSeconds(60);
     private static final long PAUSE_MILLIS = 500;
 
     private final Progress progress;
-    private final long deadline = System.nanoTime() + LONGEST.toNanos();
+    private final long deadline;
 
-    Waiting(CommandSpec spec) {
+    Waiting(CommandSpec spec, Duration longest) {
+        this.deadline = System.nanoTime() + longest.toNanos();
         this.progress = new Progress(spec);
     }
 

@@ -36,7 +36,7 @@ class ApplyCommandTest {
             eventually()
                     .until(() -> terminal.out()
                             .toString()
-                            .contains("waiting: of these 5 replicas 4 have to work, and now 3 do"));
+                            .contains("waiting: the new configuration needs 4 ready replicas, found 3"));
             assertThat(folder.config().n()).isEqualTo(4);
             cluster.start(3);
             assertThat(exitCode.get()).as(terminal.out().toString()).isZero();
@@ -57,7 +57,7 @@ class ApplyCommandTest {
             String dir = folder.path().toString();
 
             assertThat(terminal.expect(1, "apply", dir, file.toString()))
-                    .contains("3 have to work, and now 2 do, apart from [0, 1]", "--force");
+                    .contains("needs 3 ready replicas, found 2 apart from [0, 1]", "--force");
             terminal.expect(0, "apply", dir, file.toString(), "--force", "--dry-run");
         }
     }

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,10 +112,13 @@ class RotateCommandTest {
             String path = cluster.folder().path().toString();
 
             assertThat(terminal.expect(2, "keys", "rotate", path, "replica-3")).contains("has no store here");
-            terminal.expect(0, "keys", "rotate", path, "replica-3", "--force");
+            CompletableFuture<Integer> exitCode =
+                    CompletableFuture.supplyAsync(() -> terminal.run("keys", "rotate", path, "replica-3", "--force"));
+            eventually().until(() -> terminal.out().toString().contains("no answer in the new epoch from replica 3"));
 
             assertThat(terminal.out().toString()).contains("replica 3 does not answer");
             cluster.start(3);
+            assertThat(exitCode.get()).as(terminal.out().toString()).isZero();
             eventually()
                     .until(() -> cluster.replica(3).status().connectedReplicas().size() == 3);
         }

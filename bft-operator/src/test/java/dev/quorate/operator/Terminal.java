@@ -6,6 +6,7 @@ import dev.quorate.operator.cli.OneLineErrors;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /** Runs an operator's commands, and keeps what they print. */
@@ -20,6 +21,16 @@ record Terminal(StringWriter out) {
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(out, true))
                 .execute(args);
+    }
+
+    /** The first fingerprint that a command has printed. */
+    static String fingerprintIn(String printed) {
+        return Pattern.compile("(\\p{XDigit}{4}-){9}\\p{XDigit}{4}")
+                .matcher(printed)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
     }
 
     /** Runs a command that has to end with that exit code, and returns what it has printed. */

@@ -18,7 +18,7 @@ public final class ClientKey {
     @Option(
             names = "--client",
             paramLabel = "N",
-            description = "Which client's key to use (default: the first one in DIR).")
+            description = "Which client's key to use (default: the only one in DIR, or else 0).")
     private Integer client;
 
     /** What the commands of a shell share. */
@@ -49,7 +49,7 @@ public final class ClientKey {
         return path;
     }
 
-    /** The client's number: as given, or that of the first key in the folder. */
+    /** The client's number: as given, or the folder's default. */
     public int client(ClusterConfig config) throws IOException {
         if (client == null) {
             client = new ClusterFolder(path).ownClient(config);

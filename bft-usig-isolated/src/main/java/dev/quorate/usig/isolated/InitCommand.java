@@ -17,7 +17,7 @@ final class InitCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description = "Higher than any before, if the replica had a USIG that is lost (default: ${DEFAULT-VALUE})."
-                    + " An administrator then names the new identity in a change of the configuration.")
+                    + " An administrator then names the new identity with 'members usig'.")
     private long epoch;
 
     @Override

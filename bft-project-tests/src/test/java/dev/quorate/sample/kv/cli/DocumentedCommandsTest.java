@@ -71,6 +71,8 @@ class DocumentedCommandsTest {
             parser.parseArgs(arguments
                     .replaceAll("\\bN\\b", "0")
                     .replace("PUBLIC", "00")
+                    .replace("IDENTITY", "00")
+                    .replace("FINGERPRINT", "0".repeat(40))
                     .strip()
                     .split(" +"));
             return true;
