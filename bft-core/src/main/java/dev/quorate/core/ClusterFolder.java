@@ -193,8 +193,7 @@ public record ClusterFolder(Path path) {
             Address parsed = Address.parse(address);
             return new ReplicaInfo(id, parsed.host(), parsed.port(), key);
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(
-                    "'" + address + "' has to be a host and a port, such as 10.0.0.7:17000", e);
+            throw new ConfigException("'" + address + "' has to be a host and a port, such as 10.0.0.7:17000", e);
         }
     }
 

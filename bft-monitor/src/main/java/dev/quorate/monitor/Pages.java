@@ -1,28 +1,21 @@
 package dev.quorate.monitor;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
-/** Answers a few requests, and nothing else. */
+/** Decides which page answers a request, and who may see it. */
 final class Pages implements AutoCloseable {
-    private static final int THREADS = 2;
-    private static final int MAX_WAITING = 64;
+    private static final Duration CONNECTION_LIFETIME = Duration.ofSeconds(10);
     /** Pages of other sites cannot send it with a request unless this server says that they may. */
     private static final String OWN_PAGE = "X-Quorate";
-
-    private static final Pattern THIS_MACHINE = Pattern.compile("(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?");
 
     /**
      * What a path answers.
@@ -40,52 +33,42 @@ final class Pages implements AutoCloseable {
         Answer answer() throws Exception;
     }
 
-    private final HttpServer server;
-    private final ExecutorService threads;
+    private final InetSocketAddress requested;
     private final Map<String, Page> pages;
+    private final HttpListener listener;
 
     /** @param pages by method and path, such as {@code GET /metrics}; whatever changes something is a POST */
     Pages(InetSocketAddress address, Map<String, Page> pages) throws IOException {
+        this.requested = address;
         this.pages = Map.copyOf(pages);
-        this.threads = new ThreadPoolExecutor(
-                THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
-                    Thread thread = new Thread(task, "quorate-http");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        this.server = HttpServer.create(address, MAX_WAITING);
-        server.createContext("/", this::handle);
-        server.setExecutor(threads);
-        // The server's own thread inherits that it is a daemon, and does not keep a process alive whose replica has
-        // stopped.
-        CompletableFuture.runAsync(server::start, threads).join();
+        this.listener = new HttpListener(address, CONNECTION_LIFETIME, this::answer);
     }
 
     InetSocketAddress address() {
-        return server.getAddress();
+        return listener.address();
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Answer answer = answer(exchange);
-            byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", answer.type());
-            exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-            exchange.getResponseHeaders().set("Cache-Control", "no-store");
-            exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
-            exchange.getResponseBody().write(body);
+    private Answer answer(HttpRequest request, InetAddress from) {
+        String host = request.headers().get(HttpHeaderNames.HOST);
+        // Another site may point its name at this machine, but a browser then sends that name.
+        if (requested.getAddress().isLoopbackAddress() && host != null && !isThisMachine(host)) {
+            return Answer.text(403, "this server is for its own machine only: ask for localhost\n");
         }
-    }
-
-    private Answer answer(HttpExchange exchange) {
-        Page page = pages.get(
-                exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath());
+        HttpMethod method = request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
+        Page page = pages.get(method.name() + " " + request.uri().split("\\?", 2)[0]);
         if (page == null) {
             List<String> known = pages.keySet().stream().sorted().toList();
             return Answer.text(404, "there are " + String.join(", ", known) + "\n");
-        } else if (exchange.getRequestMethod().equals("POST") && !isOfOwnPage(exchange.getRequestHeaders())) {
+        }
+        boolean isOfOwnPage =
+                from.isLoopbackAddress() && request.headers().contains(OWN_PAGE) && host != null && isThisMachine(host);
+        if (method.equals(HttpMethod.POST) && !isOfOwnPage) {
             return Answer.text(403, "only the page that this server serves to its own machine may do that\n");
         }
+        return answer(page);
+    }
+
+    private static Answer answer(Page page) {
         try {
             return page.answer();
         } catch (IllegalStateException e) {
@@ -95,17 +78,17 @@ final class Pages implements AutoCloseable {
         }
     }
 
-    /** Another site may have its name lead to this machine, but its page then sends that name. */
-    private static boolean isOfOwnPage(Headers headers) {
-        String host = headers.getFirst("Host");
-        return headers.containsKey(OWN_PAGE)
-                && host != null
-                && THIS_MACHINE.matcher(host).matches();
+    /** Looks no name up: the other site controls the answer. */
+    private boolean isThisMachine(String hostAndPort) {
+        String host = hostAndPort.replaceFirst(":\\d*$", "");
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        return literal == null
+                ? host.equalsIgnoreCase("localhost") || host.equalsIgnoreCase(requested.getHostString())
+                : literal.isLoopbackAddress();
     }
 
     @Override
     public void close() {
-        server.stop(0);
-        threads.shutdownNow();
+        listener.close();
     }
 }

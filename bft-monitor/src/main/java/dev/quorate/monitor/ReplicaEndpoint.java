@@ -1,11 +1,9 @@
 package dev.quorate.monitor;
 
-import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.MapStatistics;
+import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaListener;
-import dev.quorate.core.ReplicaStatus;
-import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.monitor.Pages.Answer;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -21,9 +19,12 @@ import java.util.Map;
  *
  * <ul>
  *   <li>{@code /metrics}: everything that is counted, in the format that Prometheus reads
- *   <li>{@code /live}: 200 while the replica starts or runs, and 503 when it has stopped
- *   <li>{@code /ready}: 200 while it votes, has caught up and reaches enough others. Restart the next one only then
+ *   <li>{@code /live}: 200 unless {@linkplain ReplicaHealth#needsRestart only a restart can help}
+ *   <li>{@code /ready}: 200 while the replica is {@linkplain ReplicaHealth#READY ready}
+ *   <li>{@code /may-stop}: 200 while it sees a quorum of the other replicas work. Stop it only then
  * </ul>
+ *
+ * <p>A probe that fails answers 503 and the reason. No answer waits for the replica.
  *
  * <pre>{@code
  * ReplicaEndpoint endpoint = ReplicaEndpoint.start(new InetSocketAddress("127.0.0.1", 9100));
@@ -51,7 +52,9 @@ public final class ReplicaEndpoint implements AutoCloseable {
                         "GET /live",
                         this::live,
                         "GET /ready",
-                        this::ready));
+                        this::ready,
+                        "GET /may-stop",
+                        this::mayStop));
     }
 
     /**
@@ -84,35 +87,28 @@ public final class ReplicaEndpoint implements AutoCloseable {
         return pages.address();
     }
 
+    private ReplicaHealth health() {
+        return replica == null ? ReplicaHealth.STARTING : replica.recentStatus().health();
+    }
+
+    private static Answer failure(ReplicaHealth health) {
+        return Answer.text(503, health.label() + ": " + health.description() + "\n");
+    }
+
     private Answer live() {
-        if (replica == null) {
-            return Answer.text(200, "starting\n");
-        }
-        return replica.isRunning() ? Answer.text(200, "running\n") : Answer.text(503, "stopped; its log says why\n");
+        ReplicaHealth health = health();
+        return health.needsRestart() ? failure(health) : Answer.text(200, replica == null ? "starting\n" : "running\n");
     }
 
     private Answer ready() {
-        if (replica == null || !replica.isRunning()) {
-            return Answer.text(503, "not running\n");
-        }
-        String missing = missing(replica.cluster(), replica.status());
-        return missing.isEmpty() ? Answer.text(200, "ready\n") : Answer.text(503, missing + "\n");
+        ReplicaHealth health = health();
+        return health.isReady() ? Answer.text(200, "ready\n") : failure(health);
     }
 
-    /** What keeps a replica from doing its part; empty if nothing does. */
-    static String missing(ClusterConfig cluster, ReplicaStatus status) {
-        int others = QuorumSystem.of(cluster.protocol(), cluster.n()).certificate() - 1;
-        if (status.connectedReplicas().size() < others) {
-            return "reaches " + status.connectedReplicas().size() + " other replicas, and needs " + others;
-        } else if (status.rejoining().isPresent()) {
-            return "rejoins after the loss of its store";
-        } else if (status.map().filter(MapStatistics::isDamaged).isPresent()) {
-            return "repairs its damaged map";
-        } else if (status.executed().compareTo(status.stable()) < 0) {
-            return "catches up: executed " + status.executed().value() + " of "
-                    + status.stable().value();
-        }
-        return "";
+    private Answer mayStop() {
+        return replica != null && ClusterHealth.mayStop(replica.cluster(), replica.recentStatus())
+                ? Answer.text(200, "yes\n")
+                : Answer.text(503, "no: this replica does not see a quorum of the others work\n");
     }
 
     /** Stops answering. The replica goes on. */

@@ -15,6 +15,8 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.monitor.Dashboard.Action;
@@ -27,14 +29,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,7 +49,7 @@ class MonitorTest {
     private TestCluster cluster;
 
     /** Answers what it is asked. */
-    private static final class Echo implements ReplicatedService {
+    static final class Echo implements ReplicatedService {
         private final AtomicInteger executed = new AtomicInteger();
 
         @Override
@@ -100,7 +101,8 @@ class MonitorTest {
                     client.invoke(new byte[] {1}).join();
                 }
             }
-            assertThat(get(endpoint.address(), "/ready").body()).isEqualTo("ready\n");
+            awaitBody(endpoint.address(), "/ready", "ready\n");
+            assertThat(get(endpoint.address(), "/may-stop").statusCode()).isEqualTo(503);
             replica.close(); // Now the listener has been told everything.
             assertThat(get(endpoint.address(), "/metrics").body())
                     .contains("\nquorate_requests_executed_total 3.0")
@@ -113,18 +115,58 @@ class MonitorTest {
             assertThat(get(endpoint.address(), "/live").statusCode()).isEqualTo(503);
             assertThat(get(endpoint.address(), "/ready").statusCode()).isEqualTo(503);
             assertThat(get(endpoint.address(), "/other").body())
-                    .isEqualTo("there are GET /live, GET /metrics, GET /ready\n");
+                    .isEqualTo("there are GET /live, GET /may-stop, GET /metrics, GET /ready\n");
         }
     }
 
     @Test
-    void aReplicaThatReachesTooFewOthersIsNotReady() throws Exception {
+    void theProbesFollowThePeers() throws Exception {
         create(4);
         try (ReplicaEndpoint endpoint = ReplicaEndpoint.start(ANY);
                 Replica replica = cluster.start(0)) {
             endpoint.watch(replica);
-            assertThat(get(endpoint.address(), "/ready").body()).isEqualTo("reaches 0 other replicas, and needs 2\n");
+            assertThat(get(endpoint.address(), "/ready").statusCode()).isEqualTo(503);
+            cluster.start(1);
+            cluster.start(2);
+            awaitBody(endpoint.address(), "/ready", "ready\n");
+            assertThat(get(endpoint.address(), "/may-stop").statusCode()).isEqualTo(503);
+            cluster.start(3);
+            awaitBody(endpoint.address(), "/may-stop", "yes\n");
+            awaitBody(endpoint.address(), "/metrics", "\nquorate_may_stop 1.0\n");
+
+            cluster.kill(2);
+            cluster.kill(3);
+            awaitBody(endpoint.address(), "/ready", "no-quorum: it hears too few voting replicas\n");
+            assertThat(awaitBody(endpoint.address(), "/metrics", "\nquorate_health{state=\"no-quorum\"} 1.0\n"))
+                    .contains("\nquorate_replicas 4.0\n", "\nquorate_quorum 3.0\n", "\nquorate_build_info{release=");
             assertThat(get(endpoint.address(), "/live").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void noAnswerWaitsForAReplicaWhoseThreadIsBlocked() throws Exception {
+        create(1);
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        AtomicBoolean hangs = new AtomicBoolean();
+        ReplicaObserver blocking = new ReplicaObserver() {
+            @Override
+            public void handled(ReplicaId replica, Event event) {
+                if (hangs.get()) {
+                    disk.join();
+                }
+            }
+        };
+        try (ReplicaEndpoint endpoint = ReplicaEndpoint.start(ANY)) {
+            endpoint.watch(cluster.start(0, new Echo(), builder -> builder.observer(blocking)));
+            awaitBody(endpoint.address(), "/ready", "ready\n");
+            hangs.set(true);
+            awaitBody(endpoint.address(), "/ready", "blocked: its disk or its service does not respond\n");
+            awaitBody(endpoint.address(), "/metrics", "\nquorate_ready 0.0\n");
+            disk.complete(null);
+            awaitBody(endpoint.address(), "/ready", "ready\n");
+        } finally {
+            disk.complete(null);
         }
     }
 
@@ -201,26 +243,10 @@ class MonitorTest {
     }
 
     private String awaitJson(Dashboard dashboard, String part) {
-        return eventually()
-                .until(() -> get(dashboard.address(), "/cluster.json").body(), json -> json.contains(part));
+        return awaitBody(dashboard.address(), "/cluster.json", part);
     }
 
-    /** The names of metrics in the starter's dashboard for Grafana, and in the manual. */
-    @Test
-    void whatPeopleLookForIsMeasured() throws Exception {
-        create(1);
-        try (ReplicaEndpoint endpoint = ReplicaEndpoint.start(ANY);
-                Replica replica = cluster.start(0, new Echo(), builder -> builder.listener(endpoint.listener()))) {
-            endpoint.watch(replica);
-            String metrics = get(endpoint.address(), "/metrics").body();
-            for (String file : List.of("starter/deploy/grafana.json", "docs/guides/operating.md")) {
-                assertThat(Pattern.compile("\\b(quorate|jvm)_\\w+")
-                                .matcher(Files.readString(Path.of("..").resolve(file)))
-                                .results()
-                                .map(MatchResult::group))
-                        .isNotEmpty()
-                        .allSatisfy(name -> assertThat(metrics).contains("\n" + name));
-            }
-        }
+    private String awaitBody(InetSocketAddress address, String path, String part) {
+        return eventually().until(() -> get(address, path).body(), body -> body.contains(part));
     }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dash",
         description = {
-            "Show the cluster live on a web page, until Ctrl-C: who leads, who is behind, who suspects whom, throughput,"
+            "Show the cluster live on a web page, until Ctrl-C: its health, who leads, who is behind, who suspects whom, throughput,"
                     + " latency, and what a new epoch changed.",
             "Works with every service. While the page is open, one request a second is ordered to measure the latency. It"
                     + " changes nothing.",
@@ -44,10 +44,7 @@ public final class DashCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         try (BftClient client = key.connect(key.config(spec));
                 Dashboard dashboard = start(client)) {
-            InetSocketAddress at = dashboard.address();
-            spec.commandLine()
-                    .getOut()
-                    .printf("The cluster is shown at http://%s:%d/%n", at.getHostString(), at.getPort());
+            spec.commandLine().getOut().println("The cluster is shown at " + HttpAddress.url(dashboard.address()));
             new CountDownLatch(1).await();
         }
         return 0;
@@ -57,7 +54,7 @@ public final class DashCommand implements Callable<Integer> {
         try {
             return Dashboard.start(address, client);
         } catch (IOException e) {
-            throw CliException.mistake("cannot listen at " + address + ": " + e.getMessage(), e);
+            throw CliException.mistake(e.getMessage(), e);
         }
     }
 }

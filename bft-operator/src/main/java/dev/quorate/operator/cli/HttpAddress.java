@@ -10,6 +10,12 @@ import picocli.CommandLine.TypeConversionException;
 public final class HttpAddress implements ITypeConverter<InetSocketAddress> {
     public static final String LABEL = "[HOST:]PORT";
 
+    /** What to open in a browser for a server that listens there. */
+    public static String url(InetSocketAddress address) {
+        String host = address.getAddress().isAnyLocalAddress() ? "localhost" : address.getHostString();
+        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort() + "/";
+    }
+
     @Override
     public InetSocketAddress convert(String value) {
         try {

@@ -131,7 +131,7 @@ final class ReplicaCommand implements Callable<Integer> {
         try {
             return ReplicaEndpoint.start(http);
         } catch (IOException e) {
-            throw CliException.mistake("cannot listen at " + http + ": " + e.getMessage(), e);
+            throw CliException.mistake(e.getMessage(), e);
         }
     }
 

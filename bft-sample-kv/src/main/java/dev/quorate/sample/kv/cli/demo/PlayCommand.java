@@ -1,25 +1,21 @@
 package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.monitor.Dashboard;
-import dev.quorate.monitor.Dashboard.Action;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.HttpAddress;
+import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.local.Wiring;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
@@ -64,48 +60,25 @@ public final class PlayCommand implements Callable<Integer> {
         try (LocalCluster cluster = LocalCluster.create("kv-play-", protocol, replicas, 2, ReplicaProcess.QUICK_START);
                 Wiring wiring = new Wiring(cluster.folder());
                 BftClient watcher =
-                        BftClient.connect(cluster.config(), cluster.folder().clientIdentity(cluster.config(), 1));
-                Dashboard dashboard = Dashboard.start(address, watcher, actions(cluster, wiring))) {
-            for (ReplicaInfo replica : cluster.config().replicas()) {
-                start(cluster, wiring, replica.id());
-            }
-            spec.commandLine()
-                    .getOut()
-                    .println("Open http://127.0.0.1:" + dashboard.address().getPort() + "/ and press the buttons");
-            write(cluster);
+                        BftClient.connect(cluster.config(), cluster.folder().clientIdentity(cluster.config(), 1))) {
+            play(cluster, new Faults(cluster, wiring), watcher);
         } catch (BindException e) {
-            throw CliException.mistake("cannot listen at " + address + ": " + e.getMessage(), e);
+            throw CliException.mistake(e.getMessage(), e);
         }
         return 0;
     }
 
-    private static List<Action> actions(LocalCluster cluster, Wiring wiring) {
-        return List.of(
-                new Action("kill", id -> cluster.replica(id).kill()),
-                new Action("pause", id -> pause(cluster, id, true)),
-                new Action("resume", id -> pause(cluster, id, false)),
-                new Action("isolate", id -> wiring.isolate(id, true)),
-                new Action("reconnect", id -> wiring.isolate(id, false)),
-                new Action("start", id -> start(cluster, wiring, id)));
-    }
-
-    private static void pause(LocalCluster cluster, ReplicaId id, boolean isPaused) {
-        try {
-            cluster.replica(id).pause(isPaused);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void start(LocalCluster cluster, Wiring wiring, ReplicaId id) {
-        ReplicaProcess before = cluster.replica(id);
-        if (before != null && before.isAlive()) {
-            throw new IllegalStateException(id + " runs already");
-        }
-        try {
-            cluster.start(id, wiring.folder(id.value()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private void play(LocalCluster cluster, Faults faults, BftClient watcher) throws IOException, InterruptedException {
+        try (Dashboard dashboard = Dashboard.start(address, watcher, faults.actions(), faults::conditions)) {
+            Progress progress = new Progress(spec);
+            progress.say("starting " + cluster.config().n() + " replicas");
+            cluster.config().replicas().forEach(replica -> faults.start(replica.id()));
+            cluster.awaitReady(watcher);
+            progress.end();
+            spec.commandLine()
+                    .getOut()
+                    .println("Open " + HttpAddress.url(dashboard.address()) + " and press the buttons");
+            write(cluster);
         }
     }
 

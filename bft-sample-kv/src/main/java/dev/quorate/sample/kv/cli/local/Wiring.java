@@ -61,7 +61,7 @@ public final class Wiring implements AutoCloseable {
         return new KvFolder(path);
     }
 
-    private boolean isIsolated(ReplicaId id) {
+    public boolean isIsolated(ReplicaId id) {
         return isolated.contains(id);
     }
 

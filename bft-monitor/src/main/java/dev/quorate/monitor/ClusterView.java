@@ -1,0 +1,184 @@
+package dev.quorate.monitor;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ChangeText;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.Limit;
+import dev.quorate.core.MapStatistics;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.monitor.Dashboard.Action;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** Asks the replicas, and writes what the dashboard's page shows. Thread-safe. */
+final class ClusterView {
+    private static final long ANSWER_MILLIS = 800;
+    /** An answer that is late once does not make its replica look down. */
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** This long, a silent replica may be starting, or the client may still be connecting. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private record Heard(ReplicaStatus status, long nanos) {}
+
+    private final BftClient client;
+    private final List<Action> actions;
+    private final Function<ReplicaId, List<String>> conditions;
+    private final Latency latency;
+    private final long startNanos = System.nanoTime();
+
+    // Guarded by this.
+    private final Map<ReplicaId, Heard> heard = new TreeMap<>();
+    private ClusterConfig cluster;
+    private long epochBefore;
+    private List<String> changes = List.of();
+    private boolean hasBeenAvailable;
+
+    ClusterView(BftClient client, List<Action> actions, Function<ReplicaId, List<String>> conditions) {
+        this.client = client;
+        this.actions = actions;
+        this.conditions = conditions;
+        this.latency = new Latency(client);
+        this.cluster = client.cluster();
+        this.epochBefore = cluster.epoch().number();
+    }
+
+    /** Waits briefly for the replicas' answers. */
+    String json() throws InterruptedException {
+        follow(client.cluster());
+        CompletableFuture<?>[] answers = client.inspect().entrySet().stream()
+                .map(asked -> asked.getValue().thenAccept(status -> keep(asked.getKey(), status)))
+                .toArray(CompletableFuture<?>[]::new);
+        try {
+            CompletableFuture.allOf(answers).get(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // Those that have answered count.
+        }
+        Json sample = latency.look()
+                .map(last -> new Json().with("micros", last.micros()).with("answered", last.isAnswered()))
+                .orElse(null);
+        return describe().with("latency", sample).toString();
+    }
+
+    private synchronized void follow(ClusterConfig next) {
+        if (next.epoch().number() > cluster.epoch().number()) {
+            epochBefore = cluster.epoch().number();
+            changes = ChangeText.lines(cluster, next);
+            heard.keySet()
+                    .removeIf(id -> !next.hasReplica(id.value())
+                            || !cluster.hasReplica(id.value())
+                            || next.replica(id).number() != cluster.replica(id).number());
+            cluster = next;
+        }
+    }
+
+    private synchronized void keep(ReplicaId replica, ReplicaStatus status) {
+        heard.put(replica, new Heard(status, System.nanoTime()));
+    }
+
+    private synchronized Json describe() {
+        heard.values().removeIf(answer -> System.nanoTime() - answer.nanos() > FRESH_NANOS);
+        Map<ReplicaId, ReplicaStatus> answers = new TreeMap<>();
+        heard.forEach((id, answer) -> answers.put(id, answer.status()));
+        ClusterHealth health = ClusterHealth.of(cluster, answers);
+        hasBeenAvailable |= health.isAvailable();
+        List<Json> replicas = cluster.replicas().stream()
+                .map(replica -> describe(replica, health, answers.get(replica.id())))
+                .toList();
+        return new Json()
+                .with("protocol", cluster.protocol().configName())
+                .with("n", cluster.n())
+                .with("f", cluster.f())
+                .with("actions", actions.stream().map(Action::name).toList())
+                .with("replicas", replicas)
+                .with("epoch", epoch())
+                .with("level", cluster.versions().level())
+                .with("serviceVersion", cluster.versions().service())
+                .with("checkpointInterval", cluster.limits().get(Limit.CHECKPOINT_INTERVAL))
+                .with("state", health.state().label())
+                .with("starting", isStarting(health))
+                .with("ready", health.ready().size())
+                .with("quorum", health.quorum());
+    }
+
+    /** Whether it is too early for an alarm: enough replicas may yet become ready by themselves. */
+    private boolean isStarting(ClusterHealth health) {
+        boolean isEarly = System.nanoTime() - startNanos < START_NANOS;
+        long hopeful = cluster.replicas().stream()
+                .map(replica -> health.health(replica.id()))
+                .filter(each -> each.isReady()
+                        || each == ReplicaHealth.STARTING
+                        || (isEarly && (each == ReplicaHealth.NO_ANSWER || each == ReplicaHealth.CATCHING_UP)))
+                .count();
+        return !hasBeenAvailable && hopeful >= health.quorum();
+    }
+
+    private Json epoch() {
+        return new Json()
+                .with("number", cluster.epoch().number())
+                .with("begin", cluster.epoch().begin().value())
+                .with("since", epochBefore)
+                .with("changes", changes);
+    }
+
+    /** @param status null if it does not answer */
+    private Json describe(ReplicaInfo replica, ClusterHealth health, ReplicaStatus status) {
+        ReplicaId id = replica.id();
+        List<String> possible = actions.stream()
+                .filter(action -> action.applies().test(id))
+                .map(Action::name)
+                .toList();
+        Json json = new Json()
+                .with("id", id.value())
+                .with("address", ChangeText.address(replica))
+                .with("number", replica.number())
+                .with("health", health.health(id).label())
+                .with("reason", health.health(id).description())
+                .with("caught", health.isFaulty(id))
+                .with("conditions", conditions.apply(id))
+                .with("actions", possible);
+        return status == null ? json : add(json, status);
+    }
+
+    private static Json add(Json json, ReplicaStatus status) {
+        return json.with("view", status.view().number())
+                .with("primary", status.primary().value())
+                .with("ordered", status.ordered().value())
+                .with("executed", status.executed().value())
+                .with("stable", status.stable().value())
+                .with("pending", status.pendingRequests())
+                .with("clients", status.connectedClients())
+                .with("rejected", status.rejectedMessages())
+                .with("fetching", status.fetchingState())
+                .with("map", status.map().map(ClusterView::describe).orElse(null))
+                .with("rejoining", status.rejoining().isPresent())
+                .with("connected", ids(status.connectedReplicas()))
+                .with("faulty", ids(status.faulty()));
+    }
+
+    private static Json describe(MapStatistics map) {
+        return new Json()
+                .with("entries", map.entries())
+                .with("bytes", map.bytes())
+                .with("fetched", map.fetchedBytes())
+                .with("served", map.servedBytes())
+                .with("salvaged", map.salvagedBytes())
+                .with("scrubbed", map.scrubbedBytes())
+                .with("scrubRounds", map.scrubRounds())
+                .with("damages", map.damages())
+                .with("damaged", map.isDamaged());
+    }
+
+    private static List<Integer> ids(List<ReplicaId> replicas) {
+        return replicas.stream().map(ReplicaId::value).toList();
+    }
+}

@@ -1,0 +1,223 @@
+package dev.quorate.monitor;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.MapStatistics;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.transport.NettyRuntime;
+import dev.quorate.transport.metrics.ReplicaMetrics;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.EnumSet;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.ToDoubleFunction;
+
+/** The meters that are read from a replica's status, configuration and counters. Thread-safe. */
+final class StatusMeters {
+    /** For this long, one status serves all meters, so that those of a scrape agree with each other. */
+    private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final String UNKNOWN_RELEASE = "unknown";
+
+    private final MeterRegistry registry;
+    private final Replica replica;
+
+    // Guarded by this.
+    private ReplicaStatus status;
+    private long statusNanos;
+
+    StatusMeters(MeterRegistry registry, Replica replica) {
+        this.registry = registry;
+        this.replica = replica;
+    }
+
+    void register() {
+        health();
+        versions();
+        positions();
+        map();
+        traffic();
+    }
+
+    private void health() {
+        gauge(
+                "quorate.ready",
+                "1 while it is ready",
+                () -> flag(status().health().isReady()));
+        for (ReplicaHealth health : EnumSet.range(ReplicaHealth.READY, ReplicaHealth.STOPPED)) {
+            Gauge.builder("quorate.health", () -> flag(status().health() == health))
+                    .description("1 for the state that it is in")
+                    .tag("state", health.label())
+                    .register(registry);
+        }
+        gauge(
+                "quorate.may.stop",
+                "1 while a quorum of the others works",
+                () -> flag(ClusterHealth.mayStop(cluster(), status())));
+        gauge(
+                "quorate.working.peers",
+                "Other replicas that vote and keep up",
+                () -> status().workingPeers().size());
+        gauge(
+                "quorate.connected.replicas",
+                "Other replicas with a channel",
+                () -> status().connectedReplicas().size());
+        gauge("quorate.connected.clients", "Clients with a channel", () -> status().connectedClients());
+        gauge(
+                "quorate.rejoining",
+                "1 while it has lost its store and does not vote",
+                () -> flag(status().rejoining().isPresent()));
+        gauge(
+                "quorate.faulty.replicas",
+                "Replicas caught lying within the last hour",
+                () -> status().faulty().size());
+        gauge("quorate.replicas", "Replicas in the cluster", () -> cluster().n());
+        gauge(
+                "quorate.quorum",
+                "Replicas that have to be ready",
+                () -> cluster().protocol().quorum(cluster().n()));
+        gauge(
+                "quorate.tolerated.faults",
+                "Faulty replicas that the cluster tolerates",
+                () -> cluster().f());
+    }
+
+    private void versions() {
+        gauge("quorate.epoch", "Changes of the configuration", () -> (double) Epoch.numberOf(status().epoch()));
+        gauge("quorate.epoch.renewals", "Rejoins since the last change", () ->
+                (double) Epoch.renewalsOf(status().epoch()));
+        gauge("quorate.level", "The cluster's level", () -> cluster().versions().level());
+        gauge(
+                "quorate.level.newest",
+                "The newest level that it speaks",
+                () -> status().supported().newestLevel());
+        gauge(
+                "quorate.service.version",
+                "The cluster's service version",
+                () -> cluster().versions().service());
+        gauge(
+                "quorate.service.version.newest",
+                "The newest one that it can run",
+                () -> status().supported().newestService());
+        Gauge.builder("quorate.build.info", () -> 1)
+                .description("The release of Quorate")
+                .tag("release", release())
+                .register(registry);
+    }
+
+    /** Not from the manifest, which is the application's if its jar contains Quorate. */
+    private static String release() {
+        try (InputStream in =
+                Replica.class.getResourceAsStream("/META-INF/maven/dev.quorate/bft-core/pom.properties")) {
+            Properties build = new Properties();
+            if (in != null) {
+                build.load(in);
+            }
+            return build.getProperty("version", UNKNOWN_RELEASE);
+        } catch (IOException e) {
+            return UNKNOWN_RELEASE;
+        }
+    }
+
+    private void positions() {
+        gauge("quorate.view", "The view that the replica is in", () ->
+                (double) status().view().number());
+        gauge(
+                "quorate.primary",
+                "Whether it is the primary",
+                () -> flag(status().primary().equals(replica.id())));
+        gauge("quorate.ordered", "Highest sequence number with a proposal", () ->
+                (double) status().ordered().value());
+        gauge("quorate.executed", "Last sequence number executed", () ->
+                (double) status().executed().value());
+        gauge("quorate.stable", "Last stable checkpoint", () ->
+                (double) status().stable().value());
+        gauge("quorate.requests.pending", "Requests that wait", () -> status().pendingRequests());
+        gauge("quorate.state.fetching", "1 while a state transfer to it runs", () -> flag(status().fetchingState()));
+    }
+
+    /** All are 0 for a service that has no map. */
+    private void map() {
+        gauge("quorate.map.entries", "Entries at the last checkpoint", () -> ofMap(MapStatistics::entries));
+        gauge("quorate.map.bytes", "Length of all keys and values then", () -> ofMap(MapStatistics::bytes));
+        gauge("quorate.map.damaged", "1 while it waits for a repair", () -> ofMap(map -> flag(map.isDamaged())));
+        mapCounter("quorate.map.damages", "How often the map was found damaged or missing", MapStatistics::damages);
+        mapCounter("quorate.map.fetched.bytes", "Bytes of nodes from peers", MapStatistics::fetchedBytes);
+        mapCounter("quorate.map.served.bytes", "Bytes of nodes read for peers", MapStatistics::servedBytes);
+        mapCounter("quorate.map.salvaged.bytes", "Bytes of nodes from a damaged engine", MapStatistics::salvagedBytes);
+        mapCounter("quorate.map.scrubbed.bytes", "Bytes checked in the background", MapStatistics::scrubbedBytes);
+        mapCounter("quorate.map.scrub.rounds", "How often the whole map was checked", MapStatistics::scrubRounds);
+    }
+
+    private void traffic() {
+        counter("quorate.requests.executed", "Requests executed", ReplicaMetrics::requestsExecuted);
+        counter("quorate.batches", "Batches that got their place in the order", ReplicaMetrics::batchesCommitted);
+        counter("quorate.signatures", "Signatures verified", ReplicaMetrics::signaturesVerified);
+        counter("quorate.received.bytes", "Bytes received from members", ReplicaMetrics::bytesReceived);
+        counter("quorate.sent.bytes", "Bytes sent", ReplicaMetrics::bytesSent);
+        counter("quorate.received.messages", "Messages received from members", ReplicaMetrics::framesReceived);
+        counter("quorate.sent.messages", "Messages sent", ReplicaMetrics::framesSent);
+        counter("quorate.dropped.messages", "Messages dropped: a peer reads too slowly", ReplicaMetrics::framesDropped);
+        counter("quorate.equivocations", "Proofs that a replica is faulty", ReplicaMetrics::equivocations);
+        counter("quorate.checkpoint.stalls", "How often no checkpoint became stable", ReplicaMetrics::checkpointStalls);
+        for (RejectionReason reason : RejectionReason.values()) {
+            FunctionCounter.builder(
+                            "quorate.rejected.messages",
+                            this,
+                            meters -> metrics().rejections().get(reason))
+                    .description("Messages and connections that were refused")
+                    .tag("reason", reason.name())
+                    .register(registry);
+        }
+    }
+
+    private void gauge(String name, String description, DoubleSupplier value) {
+        Gauge.builder(name, value::getAsDouble).description(description).register(registry);
+    }
+
+    private void counter(String name, String description, ToDoubleFunction<ReplicaMetrics> value) {
+        FunctionCounter.builder(name, this, meters -> value.applyAsDouble(metrics()))
+                .description(description)
+                .register(registry);
+    }
+
+    private void mapCounter(String name, String description, ToDoubleFunction<MapStatistics> value) {
+        FunctionCounter.builder(name, this, meters -> ofMap(value))
+                .description(description)
+                .register(registry);
+    }
+
+    private static int flag(boolean isSet) {
+        return isSet ? 1 : 0;
+    }
+
+    private double ofMap(ToDoubleFunction<MapStatistics> value) {
+        return status().map().map(value::applyAsDouble).orElse(0.0);
+    }
+
+    private ClusterConfig cluster() {
+        return replica.cluster();
+    }
+
+    private ReplicaMetrics metrics() {
+        return NettyRuntime.metrics(replica);
+    }
+
+    private synchronized ReplicaStatus status() {
+        long now = System.nanoTime();
+        if (status == null || now - statusNanos > FRESH_NANOS) {
+            status = replica.recentStatus();
+            statusNanos = now;
+        }
+        return status;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.quorate.sample.kv.cli.demo;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.monitor.Dashboard.Action;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.local.Wiring;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The buttons of {@code kv play}, and what they have done to each replica. Thread-safe. */
+final class Faults {
+    private final LocalCluster cluster;
+    private final Wiring wiring;
+    /** By process, because a replica that is killed and started again is no longer paused. */
+    private final Set<ReplicaProcess> paused = ConcurrentHashMap.newKeySet();
+
+    Faults(LocalCluster cluster, Wiring wiring) {
+        this.cluster = cluster;
+        this.wiring = wiring;
+    }
+
+    /** Each fault, followed by its remedy. */
+    List<Action> actions() {
+        return List.of(
+                new Action("kill", id -> cluster.replica(id).kill(), this::runs),
+                new Action("start", this::start, id -> !runs(id)),
+                new Action("pause", id -> pause(id, true), id -> runs(id) && !isPaused(id)),
+                new Action("resume", id -> pause(id, false), this::isPaused),
+                new Action("isolate", id -> wiring.isolate(id, true), id -> !wiring.isIsolated(id)),
+                new Action("reconnect", id -> wiring.isolate(id, false), wiring::isIsolated));
+    }
+
+    List<String> conditions(ReplicaId id) {
+        List<String> conditions = new ArrayList<>();
+        if (cluster.replica(id) != null && !runs(id)) {
+            conditions.add("killed");
+        }
+        if (isPaused(id)) {
+            conditions.add("paused");
+        }
+        if (wiring.isIsolated(id)) {
+            conditions.add("isolated");
+        }
+        return conditions;
+    }
+
+    private boolean runs(ReplicaId id) {
+        ReplicaProcess process = cluster.replica(id);
+        return process != null && process.isAlive();
+    }
+
+    private boolean isPaused(ReplicaId id) {
+        return runs(id) && paused.contains(cluster.replica(id));
+    }
+
+    private synchronized void pause(ReplicaId id, boolean isPaused) {
+        ReplicaProcess process = cluster.replica(id);
+        try {
+            process.pause(isPaused);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (isPaused) {
+            paused.add(process);
+        } else {
+            paused.remove(process);
+        }
+    }
+
+    /** Does nothing if the replica runs, as after a double click. */
+    synchronized void start(ReplicaId id) {
+        try {
+            if (!runs(id)) {
+                cluster.start(id, wiring.folder(id.value()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

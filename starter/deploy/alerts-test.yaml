@@ -1,0 +1,215 @@
+# Run with: promtool test rules alerts-test.yaml
+# Each test has a PBFT cluster of the replicas a to d, and lists all alerts that fire.
+rule_files: [alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - name: one replica of four is down
+    interval: 1m
+    input_series:
+      - &up-a {series: 'up{job="quorate", instance="a"}', values: 1x20}
+      - &up-b {series: 'up{job="quorate", instance="b"}', values: 1x20}
+      - &up-c {series: 'up{job="quorate", instance="c"}', values: 1x20}
+      - {series: 'up{job="quorate", instance="d"}', values: 0x20}
+      - &ready-a {series: 'quorate_ready{job="quorate", instance="a"}', values: 1x20}
+      - &ready-b {series: 'quorate_ready{job="quorate", instance="b"}', values: 1x20}
+      - &ready-c {series: 'quorate_ready{job="quorate", instance="c"}', values: 1x20}
+      - &quorum-a {series: 'quorate_quorum{job="quorate", instance="a"}', values: 3x20}
+      - &quorum-b {series: 'quorate_quorum{job="quorate", instance="b"}', values: 3x20}
+      - &quorum-c {series: 'quorate_quorum{job="quorate", instance="c"}', values: 3x20}
+    promql_expr_test:
+      - expr: &firing count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorateReplicaDown", instance="d"}', value: 1}
+
+  - name: a rolling restart raises nothing
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorate", instance="a"}', values: 1 1 0 1x17}
+      - {series: 'up{job="quorate", instance="b"}', values: 1 1 1 0 1x16}
+      - {series: 'up{job="quorate", instance="c"}', values: 1 1 1 1 0 1x15}
+      - &up-d {series: 'up{job="quorate", instance="d"}', values: 1x20}
+      - {series: 'quorate_ready{job="quorate", instance="a"}', values: 1 1 stale 1x17}
+      - {series: 'quorate_ready{job="quorate", instance="b"}', values: 1 1 1 stale 1x16}
+      - {series: 'quorate_ready{job="quorate", instance="c"}', values: 1 1 1 1 stale 1x15}
+      - &ready-d {series: 'quorate_ready{job="quorate", instance="d"}', values: 1x20}
+      - *quorum-a
+      - *quorum-b
+      - *quorum-c
+      - &quorum-d {series: 'quorate_quorum{job="quorate", instance="d"}', values: 3x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+
+  - name: two of four are down
+    interval: 1m
+    input_series:
+      - *up-a
+      - *up-b
+      - {series: 'up{job="quorate", instance="c"}', values: 0x20}
+      - {series: 'up{job="quorate", instance="d"}', values: 0x20}
+      - {series: 'quorate_ready{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_ready{job="quorate", instance="b"}', values: 0x20}
+      - *quorum-a
+      - *quorum-b
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
+          - {labels: '{alertname="QuorateReplicaDown", instance="c"}', value: 1}
+          - {labels: '{alertname="QuorateReplicaDown", instance="d"}', value: 1}
+
+  - name: all are down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'up{job="quorate", instance="b"}', values: 0x20}
+      - {series: 'up{job="quorate", instance="c"}', values: 0x20}
+      - {series: 'up{job="quorate", instance="d"}', values: 0x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
+
+  - name: a liar cannot hide a lost quorum
+    interval: 1m
+    input_series:
+      - *up-a
+      - *up-b
+      - *up-c
+      - *up-d
+      - {series: 'quorate_ready{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_ready{job="quorate", instance="b"}', values: 0x20}
+      - *ready-c
+      - *ready-d
+      - *quorum-a
+      - *quorum-b
+      - *quorum-c
+      - {series: 'quorate_quorum{job="quorate", instance="d"}', values: 1x20}
+      - {series: 'quorate_ready{job="quorate", instance="d", copy="1"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
+          - {labels: '{alertname="QuorateReplicaNotReady", instance="a"}', value: 1}
+          - {labels: '{alertname="QuorateReplicaNotReady", instance="b"}', value: 1}
+
+  - name: a liar raises alerts only about itself
+    interval: 1m
+    input_series:
+      - *up-a
+      - *up-b
+      - *up-c
+      - *up-d
+      - *ready-a
+      - *ready-b
+      - *ready-c
+      - {series: 'quorate_ready{job="quorate", instance="d"}', values: 0x20}
+      - *quorum-a
+      - *quorum-b
+      - *quorum-c
+      - {series: 'quorate_quorum{job="quorate", instance="d"}', values: 99x20}
+      - &replicas-a {series: 'quorate_replicas{job="quorate", instance="a"}', values: 4x20}
+      - &replicas-b {series: 'quorate_replicas{job="quorate", instance="b"}', values: 4x20}
+      - &replicas-c {series: 'quorate_replicas{job="quorate", instance="c"}', values: 4x20}
+      - {series: 'quorate_replicas{job="quorate", instance="d"}', values: 99x20}
+      - &tolerated-faults-a {series: 'quorate_tolerated_faults{job="quorate", instance="a"}', values: 1x20}
+      - &tolerated-faults-b {series: 'quorate_tolerated_faults{job="quorate", instance="b"}', values: 1x20}
+      - &tolerated-faults-c {series: 'quorate_tolerated_faults{job="quorate", instance="c"}', values: 1x20}
+      - {series: 'quorate_tolerated_faults{job="quorate", instance="d"}', values: 0x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="a"}', values: 3x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="b"}', values: 3x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="c"}', values: 3x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="d"}', values: 0x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="b"}', values: 0x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="c"}', values: 0x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="d"}', values: 3x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="b"}', values: 0x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="c"}', values: 0x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="d"}', values: 0+1x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="d", copy="1"}', values: 3x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorateReplicaNotReady", instance="d"}', value: 1}
+
+  - name: two witnesses are believed
+    interval: 1m
+    input_series:
+      - *up-a
+      - *up-b
+      - *up-c
+      - *up-d
+      - *ready-a
+      - *ready-b
+      - *ready-c
+      - *ready-d
+      - *quorum-a
+      - *quorum-b
+      - *quorum-c
+      - *quorum-d
+      - *replicas-a
+      - *replicas-b
+      - *replicas-c
+      - {series: 'quorate_replicas{job="quorate", instance="d"}', values: 1x20}
+      - *tolerated-faults-a
+      - *tolerated-faults-b
+      - *tolerated-faults-c
+      - {series: 'quorate_tolerated_faults{job="quorate", instance="d"}', values: 99x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="a"}', values: 2x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="b"}', values: 2x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="c"}', values: 3x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="d"}', values: 3x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="a"}', values: 1x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="b"}', values: 1x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="c"}', values: 0x20}
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="d"}', values: 0x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="a"}', values: 0+1x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="b"}', values: 0+1x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="c"}', values: 0x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="d"}', values: 0x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterDegraded"}', value: 1}
+          - {labels: '{alertname="QuorateFaultyReplica"}', value: 1}
+          - {labels: '{alertname="QuorateCheckpointsStall"}', value: 1}
+
+  - name: a replica reports its own trouble
+    interval: 1m
+    input_series:
+      - *up-a
+      - *up-b
+      - *up-c
+      - *up-d
+      - *ready-a
+      - *ready-b
+      - *ready-c
+      - *ready-d
+      - *quorum-a
+      - *quorum-b
+      - *quorum-c
+      - *quorum-d
+      - {series: 'quorate_divergences_total{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_divergences_total{job="quorate", instance="b"}', values: 0 0 1x18}
+      - {series: 'quorate_map_damages_total{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_map_damages_total{job="quorate", instance="c"}', values: 0 0 1x18}
+      - {series: 'quorate_map_damages_total{job="quorate", instance="d"}', values: 1x20}
+      - {series: 'quorate_health{job="quorate", instance="a", state="blocked"}', values: 1 1 1 1 1 1 1 1 1 1 0}
+      - {series: 'quorate_health{job="quorate", instance="a", state="hung"}', values: 0 0 0 0 0 0 0 0 0 0 1}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorateReplicaBlocked", instance="a"}', value: 1}
+          - {labels: '{alertname="QuorateReplicaDiverged", instance="b"}', value: 1}
+          - {labels: '{alertname="QuorateMapDamaged", instance="c"}', value: 1}
+          - {labels: '{alertname="QuorateMapDamaged", instance="d"}', value: 1}

@@ -1,0 +1,92 @@
+# Alerting rules for Prometheus. Scrape each cluster as one job whose name begins with "quorate".
+# Check them with: promtool test rules alerts-test.yaml
+#
+# Up to f replicas may export anything. So a rule about the cluster counts each instance once, takes the median of what the
+# replicas say about the configuration, and needs more than f witnesses. A liar can raise alerts only about itself.
+groups:
+  - name: quorate-cluster
+    rules:
+      - alert: QuorateClusterUnavailable
+        expr: |
+          group by (job) (up{job=~"quorate.*"})
+          unless
+          count by (job) (max by (job, instance) (quorate_ready) == 1)
+            >= quantile by (job) (0.5, max by (job, instance) (quorate_quorum))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Less than a quorum of {{ $labels.job }} is ready, so it serves no requests"
+          description: "Run the status command, and bring back the replicas that are not ready. Stop no other one."
+
+      - alert: QuorateClusterDegraded
+        expr: |
+          count by (job) (
+            min by (job, instance) (quorate_working_peers)
+              < on (job) group_left () (quantile by (job) (0.5, max by (job, instance) (quorate_replicas)) - 1)
+          ) > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Several replicas of {{ $labels.job }} miss a peer, so it tolerates fewer faults"
+          description: "The status command names the peer. Check its machine and its network."
+
+      - alert: QuorateFaultyReplica
+        expr: |
+          count by (job) (max by (job, instance) (quorate_faulty_replicas) > 0)
+            > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+        labels: {severity: critical}
+        annotations:
+          summary: "A replica of {{ $labels.job }} was caught lying"
+          description: "The status command names it. Unless the service is nondeterministic, replace that replica."
+
+      - alert: QuorateCheckpointsStall
+        expr: |
+          count by (job) (max by (job, instance) (increase(quorate_checkpoint_stalls_total[10m])) > 0)
+            > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+        labels: {severity: critical}
+        annotations:
+          summary: "No checkpoint of {{ $labels.job }} becomes stable"
+          description: "Too many replicas are missing or have different states. Their logs say how many agree."
+
+  - name: quorate-replica
+    rules:
+      - alert: QuorateReplicaDown
+        expr: up{job=~"quorate.*"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          description: "Read the end of its log, and start it again."
+
+      - alert: QuorateReplicaNotReady
+        expr: up{job=~"quorate.*"} == 1 unless on (job, instance) quorate_ready == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs, but is not ready"
+          description: "Its /ready page and its log give the reason."
+
+      - alert: QuorateReplicaBlocked
+        expr: max by (job, instance) (quorate_health{state=~"blocked|hung"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk or the service of {{ $labels.instance }} does not respond"
+          description: "Check its disk, take a thread dump, and restart it."
+
+      - alert: QuorateReplicaDiverged
+        expr: max by (job, instance) (increase(quorate_divergences_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of {{ $labels.instance }} differed from the quorum's"
+          description: "It repairs itself. Look for nondeterminism in the service, and check the machine."
+
+      - alert: QuorateMapDamaged
+        # A map may be found damaged before the first scrape, so any count within an hour of the start fires, too.
+        expr: |
+          max by (job, instance) (increase(quorate_map_damages_total[1h])) > 0
+          or max by (job, instance) (quorate_map_damages_total > 0 unless quorate_map_damages_total offset 1h)
+        labels: {severity: warning}
+        annotations:
+          summary: "The map of {{ $labels.instance }} was corrupt or missing"
+          description: "It repairs itself. Check its disk."
