@@ -15,12 +15,13 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * A backup on its way to a file. It has a temporary name until it is complete, synced and verified, and only its owner may read it.
- * It never replaces a file. Closing it deletes what was not published. Not thread-safe.
+ * It never replaces a file. Closing it, or the end of the process, deletes what was not published. Not thread-safe.
  */
 public final class BackupFile implements Closeable {
     private final Path target;
     private final Path temporary;
     private final FileChannel channel;
+    private final Thread cleanUp;
 
     /** Creates the temporary file beside {@code target}. Throws {@link FileAlreadyExistsException} if {@code target} exists. */
     public BackupFile(Path target) throws IOException {
@@ -33,6 +34,16 @@ public final class BackupFile implements Closeable {
         temporary = Files.createTempFile(
                 directory, target.getFileName() + ".", ".partial", PrivateFiles.ownerOnly(target, "rw-------"));
         channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
+        cleanUp = new Thread(() -> temporary.toFile().delete(), "quorate-backup-cleanup");
+        unlessExiting(() -> Runtime.getRuntime().addShutdownHook(cleanUp));
+    }
+
+    private static void unlessExiting(Runnable changeOfHooks) {
+        try {
+            changeOfHooks.run();
+        } catch (IllegalStateException e) {
+            // The process is ending, and its hooks run already.
+        }
     }
 
     /** Discards all that was written, and writes a head. */
@@ -64,6 +75,7 @@ public final class BackupFile implements Closeable {
         try {
             channel.close();
         } finally {
+            unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(cleanUp));
             Files.deleteIfExists(temporary);
         }
     }

@@ -8,10 +8,10 @@ import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.FetchBackup;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Decides which replica is asked for which part of a backup's state.
@@ -20,7 +20,8 @@ import java.util.Optional;
  *   <li>A replica gets a new part when it has answered an old one. So a slow one gets few.
  *   <li>A replica that has nothing to do is asked for a part that others still owe. So a slow or silent one delays nothing.
  *   <li>A replica that cannot give a part now rests for a status interval. One that sends a wrong part is not asked again.
- *   <li>A request counts as lost after half of {@code clientTimeoutMillis}, while the replica still holds the checkpoint.
+ *   <li>If a replica is silent for half of {@code clientTimeoutMillis}, what it owes counts as lost. It still holds the checkpoint
+ *       then. On a slow link the answers may come after all, and are used.
  * </ul>
  *
  * <p>Bound: a replica owes at most {@value #MAX_PARTS} parts, and gets no more once it owes {@value #MAX_BYTES} bytes. Its queue for
@@ -30,13 +31,16 @@ final class PartFetches {
     private static final int MAX_PARTS = 8;
     private static final int MAX_BYTES = 1 << 20;
 
-    private record Asked(ReadAhead.Part part, long atMillis) {}
-
     private static final class Source {
         private final ReplicaId id;
 
         /** By the number of the request. */
-        private final Map<Long, Asked> owed = new LinkedHashMap<>();
+        private Map<Long, ReadAhead.Part> owed = new TreeMap<>();
+
+        /** What it owed when it was last found silent. */
+        private Map<Long, ReadAhead.Part> late = new TreeMap<>();
+
+        private long silentSinceMillis;
 
         private long restsUntilMillis = Long.MIN_VALUE;
         private boolean hasLied;
@@ -45,14 +49,15 @@ final class PartFetches {
             this.id = id;
         }
 
-        private boolean owes(ReadAhead.Part part) {
-            return owed.values().stream().anyMatch(asked -> asked.part() == part);
+        private void dropIfSilent(long sinceMillis) {
+            if (!owed.isEmpty() && silentSinceMillis < sinceMillis) {
+                late = owed;
+                owed = new TreeMap<>();
+            }
         }
 
         private boolean hasRoom(long nowMillis) {
-            long bytes = owed.values().stream()
-                    .mapToLong(asked -> asked.part().bytes())
-                    .sum();
+            long bytes = owed.values().stream().mapToLong(ReadAhead.Part::bytes).sum();
             return !hasLied && nowMillis >= restsUntilMillis && owed.size() < MAX_PARTS && bytes < MAX_BYTES;
         }
     }
@@ -78,7 +83,7 @@ final class PartFetches {
     void ask() {
         long now = channel.nowMillis();
         long lostAfterMillis = config.limits().get(Limit.CLIENT_TIMEOUT) / 2;
-        sources.forEach(source -> source.owed.values().removeIf(asked -> now - asked.atMillis() > lostAfterMillis));
+        sources.forEach(source -> source.dropIfSilent(now - lostAfterMillis));
         boolean hasAsked = true;
         while (hasAsked) {
             hasAsked = false;
@@ -92,7 +97,7 @@ final class PartFetches {
 
     private Optional<ReadAhead.Part> partFor(Source source) {
         Optional<ReadAhead.Part> part = open.stream()
-                .filter(wanted -> sources.stream().noneMatch(other -> other.owes(wanted)))
+                .filter(wanted -> sources.stream().noneMatch(other -> other.owed.containsValue(wanted)))
                 .findFirst();
         if (part.isEmpty()) {
             part = state.nextPart();
@@ -104,26 +109,33 @@ final class PartFetches {
     private void send(Source source, ReadAhead.Part part, long nowMillis) {
         FetchBackup fetch =
                 new FetchBackup(channel.nextId(), FetchBackup.Kind.STATE, at, part.imagePart(), part.nodes());
-        source.owed.put(fetch.id().number(), new Asked(part, nowMillis));
+        if (source.owed.isEmpty()) {
+            source.silentSinceMillis = nowMillis;
+        }
+        source.owed.put(fetch.id().number(), part);
         channel.send(config.epoch(), source.id, fetch);
     }
 
     /** Returns whether the answer brought a part that was missing. */
     boolean onAnswer(BackupPart answer) throws IOException {
         Source source = sources.get(answer.replica().value());
-        Asked asked = source.owed.remove(answer.fetch().number());
-        if (asked == null) {
+        long number = answer.fetch().number();
+        ReadAhead.Part part = source.owed.containsKey(number) ? source.owed.remove(number) : source.late.remove(number);
+        if (part == null) {
             return false;
-        } else if (answer.content().isEmpty()) {
+        }
+        source.silentSinceMillis = channel.nowMillis();
+        if (answer.content().isEmpty()) {
             source.restsUntilMillis = channel.nowMillis() + config.limits().get(Limit.STATUS_INTERVAL);
             return false;
-        } else if (!open.contains(asked.part())) {
+        } else if (!open.contains(part)) {
             return false;
-        } else if (state.accept(asked.part(), answer.content())) {
-            return open.remove(asked.part());
+        } else if (state.accept(part, answer.content())) {
+            return open.remove(part);
         }
         source.hasLied = true;
         source.owed.clear();
+        source.late.clear();
         channel.onWrongAnswer(source.id);
         return false;
     }

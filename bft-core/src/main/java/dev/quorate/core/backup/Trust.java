@@ -85,7 +85,8 @@ public interface Trust {
                     + ", and the configuration of " + trusted.epoch() + " cannot prove it: "
                     + (isOlder ? "" : "no valid handovers lead there, and ") + known
                     + " of its replicas have signed the state, where " + (trusted.f() + 1)
-                    + " are needed. Use cluster.yaml or the fingerprint of " + claimed.epoch());
+                    + " are needed. Use cluster.yaml of " + claimed.epoch()
+                    + ", or its fingerprint if your records confirm it: " + head.fingerprint());
         }
     }
 }

@@ -83,8 +83,31 @@ public final class Prover {
 
     /** Ends the epoch with a change that keeps the members. */
     public Prover retune() {
-        return endWith(text(
-                ClusterChange.of(config()).limit(Limit.PIPELINE_DEPTH, 3).next().toYaml()));
+        return endWith(text(change().toYaml()));
+    }
+
+    /** The configuration that {@link #retune} leads to, as it is planned. */
+    public ClusterConfig change() {
+        return ClusterChange.of(config()).limit(Limit.PIPELINE_DEPTH, 3).next();
+    }
+
+    /** A later configuration in which these replicas have other keys. This cluster stays as it is. */
+    public ClusterConfig withNewKeys(int... replicas) {
+        String yaml = change().toYaml();
+        ClusterConfig others = TestCluster.pbft(2 * config().n()).config();
+        for (int id : replicas) {
+            yaml = yaml.replace(keyOf(config(), id), keyOf(others, config().n() + id));
+        }
+        return ClusterConfig.parse(yaml);
+    }
+
+    private static String keyOf(ClusterConfig config, int replica) {
+        return config.replica(new ReplicaId(replica)).key().encoded().toHex();
+    }
+
+    /** Those of all epochs so far. */
+    public List<Bytes> handovers() {
+        return List.copyOf(handovers);
     }
 
     Prover endWith(Bytes configuration) {
@@ -109,11 +132,20 @@ public final class Prover {
         return Manifest.root(at(), TOP, Optional.of(of));
     }
 
+    /** A quorum's certificate for any state at {@link #at}. */
+    public StableCertificate certificate(Digest root) {
+        return certificate(root, Optional.empty(), quorum());
+    }
+
     StableCertificate certificate(MapRoot of, Optional<Digest> next, int... signers) {
+        return certificate(root(of), next, signers);
+    }
+
+    private StableCertificate certificate(Digest root, Optional<Digest> next, int... signers) {
         List<Signed<Checkpoint>> votes = new ArrayList<>();
         for (int signer : signers) {
             List<StreamPosition> streams = next.isEmpty() ? streams() : List.of();
-            Checkpoint vote = new Checkpoint(new ReplicaId(signer), at(), root(of), streams, next);
+            Checkpoint vote = new Checkpoint(new ReplicaId(signer), at(), root, streams, next);
             votes.add(cluster.replicaSealer(signer).seal(vote).signed());
         }
         return new StableCertificate(votes);

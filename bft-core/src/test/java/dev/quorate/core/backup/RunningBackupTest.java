@@ -1,0 +1,278 @@
+package dev.quorate.core.backup;
+
+import static dev.quorate.core.backup.PlayedReplicas.DELAY_MILLIS;
+import static dev.quorate.core.proof.Prover.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.Backup;
+import dev.quorate.core.BackupListener;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.map.SealedMap;
+import dev.quorate.core.message.BackupPart;
+import dev.quorate.core.message.FetchBackup;
+import dev.quorate.core.message.Stable;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.proof.Prover;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.wire.Envelope;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The client's side of a backup, against four played replicas with the default timeouts. */
+class RunningBackupTest {
+    private final Prover cluster = SignedState.cluster(Protocol.PBFT, 4);
+    private SignedState state = withValues(12, 100_000);
+    private PlayedReplicas replicas = new PlayedReplicas(state);
+    private final List<String> retries = new ArrayList<>();
+    private long writtenBytes;
+    private long mostAhead;
+
+    @TempDir
+    private Path temp;
+
+    private SignedState withValues(int count, int bytes) {
+        Map<Bytes, Bytes> entries = Prover.numbered(600);
+        for (int i = 0; i < count; i++) {
+            entries.put(text("large-" + i), Bytes.wrap(new byte[bytes]));
+        }
+        return SignedState.of(cluster, Bytes.wrap(new byte[300_000]), entries);
+    }
+
+    private void serve(SignedState other) {
+        state = other;
+        replicas = new PlayedReplicas(other);
+    }
+
+    private Backup take() throws IOException, InterruptedException {
+        return RunningBackup.take(replicas, temp.resolve("backup"), SignedState.FILES, new BackupListener() {
+            @Override
+            public void onProgress(long bytes, long expectedBytes) {
+                writtenBytes = bytes;
+                mostAhead = Math.max(mostAhead, replicas.askedBytes - bytes);
+            }
+
+            @Override
+            public void onRetry(String reason) {
+                retries.add(reason);
+            }
+        });
+    }
+
+    private void assertTakesTheState() throws IOException, InterruptedException {
+        assertThat(take().digest()).isEqualTo(Digest.sha256(state.file()));
+    }
+
+    private void all(PlayedReplicas.Behavior behavior) {
+        List.of(0, 1, 2, 3).forEach(replica -> replicas.behaviors.put(replica, behavior));
+    }
+
+    private PlayedReplicas.Behavior alters(FetchBackup.Kind kind, UnaryOperator<Bytes> content) {
+        return (fetch, right) -> replicas.deliver(
+                fetch.kind() == kind
+                        ? new BackupPart(right.replica(), fetch.id(), content.apply(right.content()))
+                        : right,
+                1);
+    }
+
+    private static Bytes flipLast(Bytes content) {
+        byte[] bytes = content.toArray();
+        bytes[bytes.length - 1] ^= 1;
+        return Bytes.wrap(bytes);
+    }
+
+    @Test
+    void theFileIsTheSameAsFromAStoreAndTheReplicasAreReleased() throws Exception {
+        assertTakesTheState();
+
+        assertThat(retries).isEmpty();
+        assertThat(replicas.released).containsExactly(0, 1, 2, 3);
+    }
+
+    @Test
+    void aManifestInPagesArrives() throws Exception {
+        int count = (1 << 16) + 1;
+        Bytes chunk = text("c");
+        ByteBuffer manifest =
+                ByteBuffer.allocate(Long.BYTES + count * Digest.LENGTH).putLong(count);
+        Collections.nCopies(count, Digest.sha256(chunk).toArray()).forEach(manifest::put);
+        SealedMap map = new SealedMap(Prover.numbered(3));
+        StateImage image = StateImage.of(Bytes.wrap(manifest.array()), Collections.nCopies(count, chunk));
+        serve(new SignedState(cluster, image.with(Optional.of(map.root())), map));
+
+        assertTakesTheState();
+    }
+
+    @Test
+    void aSilentOrSlowReplicaCostsOnlyRoundTrips() throws Exception {
+        replicas.behaviors.put(0, (fetch, right) -> {});
+        replicas.behaviors.put(1, (fetch, right) -> replicas.deliver(right, 1000));
+
+        assertTakesTheState();
+
+        assertThat(replicas.nowMillis()).isLessThan(20 * DELAY_MILLIS);
+    }
+
+    @Test
+    void liarsAreCaughtAndOneCorrectReplicaIsEnough() throws Exception {
+        replicas.behaviors.put(0, alters(FetchBackup.Kind.HEAD, RunningBackupTest::flipLast));
+        replicas.behaviors.put(1, alters(FetchBackup.Kind.STATE, RunningBackupTest::flipLast));
+        replicas.behaviors.put(
+                2,
+                (fetch, right) -> alters(
+                                FetchBackup.Kind.STATE, whole -> fetch.nodes().isEmpty() ? whole : whole.last(3))
+                        .answer(fetch, right));
+
+        assertTakesTheState();
+
+        assertThat(replicas.caught).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aValidCertificateOfAnotherCheckpointIsALie() throws Exception {
+        cluster.retune();
+        ClusterConfig config = cluster.config();
+        Stable older = new Stable(config.replicas().get(0).id(), StableCertificate.ofBegin(config.epoch()));
+        replicas.behaviors.put(0, alters(FetchBackup.Kind.HEAD, right -> Envelope.unsignedFrame(config, older)));
+
+        assertTakesTheState();
+
+        assertThat(replicas.caught).containsExactly(0);
+    }
+
+    @Test
+    void aNewMemberThatAnswersFirstCostsNoHandovers() throws Exception {
+        cluster.retune();
+        replicas.behaviors.put(0, alters(FetchBackup.Kind.HEAD, right -> right));
+
+        assertTakesTheState();
+    }
+
+    @Test
+    void lostAnswersAndPausesAreOvercomeWithoutStartingOver() throws Exception {
+        all((fetch, right) -> {
+            long number = fetch.id().number();
+            if (number % 3 == 0 || replicas.nowMillis() < 500) {
+                replicas.deliver(new BackupPart(right.replica(), fetch.id(), Bytes.EMPTY), DELAY_MILLIS);
+            } else if (fetch.kind() == FetchBackup.Kind.HEAD || replicas.nowMillis() > 1000) {
+                replicas.deliver(right, DELAY_MILLIS);
+            }
+        });
+
+        assertTakesTheState();
+
+        assertThat(retries).isEmpty();
+    }
+
+    @Test
+    void aSlowLinkIsNotTakenForSilence() throws Exception {
+        serve(withValues(60, 100_000));
+        long[] freeAtMillis = {0};
+        all((fetch, right) -> {
+            int bytesPerMilli = 200;
+            freeAtMillis[0] = Math.max(freeAtMillis[0], replicas.nowMillis())
+                    + right.content().length() / bytesPerMilli;
+            replicas.deliver(right, freeAtMillis[0] - replicas.nowMillis());
+        });
+
+        assertTakesTheState();
+
+        assertThat(retries).isEmpty();
+        assertThat(replicas.askedBytes).isLessThan(2 * writtenBytes);
+    }
+
+    @Test
+    void littleIsFetchedAheadOfAPartThatIsLate() throws Exception {
+        serve(withValues(30, 1 << 20));
+        int[] late = {0};
+        all((fetch, right) -> {
+            boolean isFirstLarge = right.content().length() > 1 << 20
+                    && (late[0] == 0 || late[0] == fetch.nodes().hashCode());
+            late[0] = isFirstLarge ? fetch.nodes().hashCode() : late[0];
+            replicas.deliver(right, isFirstLarge ? 1000 : DELAY_MILLIS);
+        });
+
+        take();
+
+        assertThat(writtenBytes).isGreaterThan(30 << 20);
+        assertThat(mostAhead).isBetween(4L << 20, 20L << 20);
+    }
+
+    @Test
+    void theEndOfTheEpochIsSaidAndTheBackupStartsOver() throws Exception {
+        replicas.behaviors.put(3, (fetch, right) -> {
+            if (!fetch.nodes().isEmpty() && cluster.config().epoch().isFirst()) {
+                cluster.retune();
+            }
+        });
+
+        assertTakesTheState();
+
+        assertThat(retries).containsExactly("epoch 0 has ended");
+    }
+
+    @Test
+    void itOutwaitsTheHoldOfAKilledBackupButOneLiarDoesNotBlockIt() throws Exception {
+        all((fetch, right) -> {
+            boolean isBusy = replicas.nowMillis() < 10_200 || right.replica().value() == 0;
+            BackupPart busy = new BackupPart(right.replica(), fetch.id(), true, Bytes.EMPTY, List.of());
+            replicas.deliver(isBusy ? busy : right, isBusy ? 1 : DELAY_MILLIS);
+        });
+
+        assertTakesTheState();
+
+        assertThat(retries).hasSize(4).allMatch(reason -> reason.startsWith("another backup is running"));
+    }
+
+    @Test
+    void itGivesUpInTimeAndLeavesNoFile() {
+        all((fetch, right) -> {
+            if (fetch.nodes().isEmpty()) {
+                replicas.deliver(right, DELAY_MILLIS);
+            }
+        });
+
+        assertThatThrownBy(this::take)
+                .isInstanceOfSatisfying(
+                        InvocationException.class,
+                        e -> assertThat(e.reason()).isEqualTo(InvocationException.Reason.TIMEOUT))
+                .hasMessageContaining("no replica has sent a missing part");
+
+        assertThat(replicas.nowMillis()).isLessThan(RunningBackup.ATTEMPTS * 11_000);
+        assertThat(temp).isEmptyDirectory();
+    }
+
+    @Test
+    void aFileThatAppearsMeanwhileIsNotReplaced() {
+        Path file = temp.resolve("backup");
+        BackupListener another = new BackupListener() {
+            @Override
+            public void onVerifying() {
+                try {
+                    Files.writeString(file, "precious");
+                } catch (IOException e) {
+                    throw new AssertionError(e);
+                }
+            }
+        };
+
+        assertThatThrownBy(() -> RunningBackup.take(replicas, file, Map.of(), another))
+                .hasMessageContaining("exists already");
+
+        assertThat(file).hasContent("precious");
+    }
+}
