@@ -1,6 +1,7 @@
 package dev.quorate.operator;
 
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.transport.HostNames;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -69,6 +70,7 @@ public final class OperatorCommand implements Runnable {
 
     /** Runs one command, and ends this process with its exit code. */
     public static void main(String[] args) {
+        HostNames.cacheBriefly();
         System.exit(commandLine().execute(args));
     }
 

@@ -47,6 +47,12 @@ public final class ChannelSecurity {
     /** The Java platform's own TLS, whichever stands first in the list of providers. */
     private static final String PROVIDER = "SunJSSE";
 
+    /**
+     * Members resume with tickets, which the accepting side does not store. Java stores a session only if it issues no
+     * ticket, but then that of any stranger, and by default 20 480 of them.
+     */
+    private static final int STORED_SESSIONS = 64;
+
     private final SslContext dialling;
     private final SslContext accepting;
 
@@ -55,6 +61,7 @@ public final class ChannelSecurity {
         try {
             SSLContext tls = SSLContext.getInstance(PROTOCOL, PROVIDER);
             tls.init(new KeyManager[] {new OwnKey(own)}, new TrustManager[] {new AnyMembersKey()}, null);
+            tls.getServerSessionContext().setSessionCacheSize(STORED_SESSIONS);
             dialling = context(tls, true);
             accepting = context(tls, false);
         } catch (GeneralSecurityException e) {

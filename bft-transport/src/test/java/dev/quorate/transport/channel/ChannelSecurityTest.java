@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 
 /** TLS between two members, without a network. */
@@ -42,8 +43,21 @@ class ChannelSecurityTest {
                 .isGreaterThan(first);
     }
 
+    @Test
+    void aReplicaStoresOnlyAFewSessions() throws Exception {
+        SSLSession accepted = handshake(new ChannelSecurity(clientsKey), new ChannelSecurity(replicasKey))
+                .far();
+        assertThat(accepted.getSessionContext().getSessionCacheSize()).isBetween(1, 100);
+    }
+
     /** Returns when the session began. */
     private long connect(ChannelSecurity dialling, ChannelSecurity accepting) throws IOException {
+        return handshake(dialling, accepting).near().getCreationTime();
+    }
+
+    private record Sessions(SSLSession near, SSLSession far) {}
+
+    private Sessions handshake(ChannelSecurity dialling, ChannelSecurity accepting) throws IOException {
         SSLEngine near =
                 dialling.dial(ADDRESS, ByteBufAllocator.DEFAULT, Runnable::run).engine();
         SSLEngine far =
@@ -58,7 +72,7 @@ class ChannelSecurityTest {
         }
         assertThat(far.getSession().getPeerCertificates()[0]).isEqualTo(clientsKey.certificate());
         assertThat(near.getSession().getPeerCertificates()[0]).isEqualTo(replicasKey.certificate());
-        return near.getSession().getCreationTime();
+        return new Sessions(near.getSession(), far.getSession());
     }
 
     /** Whether anything went in or out. */

@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.sample.kv.KvException;
+import dev.quorate.transport.HostNames;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
@@ -19,6 +20,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        HostNames.cacheBriefly();
         System.exit(run(utf8(FileDescriptor.out), utf8(FileDescriptor.err), args));
     }
 
