@@ -67,7 +67,11 @@ final class ShellCommand implements Callable<Integer> {
                 .build();
         while (!shell.isOver()) {
             try {
-                shell.run(reader.readLine(PROMPT));
+                for (String line : ShellWords.lines(reader.readLine(PROMPT))) {
+                    if (!shell.isOver()) {
+                        shell.run(line);
+                    }
+                }
             } catch (UserInterruptException e) {
                 // Ctrl-C abandons the line.
             } catch (EndOfFileException e) {

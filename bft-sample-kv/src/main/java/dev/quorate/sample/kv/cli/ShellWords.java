@@ -8,6 +8,28 @@ import java.util.List;
 final class ShellWords {
     private ShellWords() {}
 
+    /** Splits pasted text into commands, at line breaks that no quote or backslash protects. */
+    static List<String> lines(String text) {
+        List<String> lines = new ArrayList<>();
+        int start = 0;
+        char quote = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == quote) {
+                quote = 0;
+            } else if (quote == 0 && (c == '"' || c == '\'')) {
+                quote = c;
+            } else if (c == '\\' && quote != '\'') {
+                i++;
+            } else if (quote == 0 && (c == '\n' || c == '\r')) {
+                lines.add(text.substring(start, i));
+                start = i + 1;
+            }
+        }
+        lines.add(text.substring(start));
+        return lines;
+    }
+
     static List<String> split(String line) {
         List<String> words = new ArrayList<>();
         StringBuilder word = null; // Empty quotes are a word, too.

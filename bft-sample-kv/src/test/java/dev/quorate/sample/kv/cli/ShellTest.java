@@ -66,9 +66,20 @@ class ShellTest {
 
     @Test
     void tabCompletesCommandsAndKeysAndAnArrowBringsBackTheLastLine() throws Exception {
+        assertThat(dialogue("pu\tgreeting hello\rsca\tgre\t\r\u001bOA\rexit\r"))
+                .isEqualTo("greeting\thello\ngreeting\thello\n");
+    }
+
+    @Test
+    void pastedCommandsRunOneAfterTheOther() throws Exception {
+        String pasted = "put greeting 'good\rmorning'\r\rscan\rexit\rscan\r";
+        assertThat(dialogue("\u001b[200~" + pasted + "\u001b[201~\r")).matches("greeting\tgood(\n|\\\\.+)morning\n");
+    }
+
+    /** Types at a terminal until the shell ends, and returns what the commands print. */
+    private String dialogue(String typed) throws Exception {
         StringWriter out = new StringWriter();
         CommandLine parent = new CommandLine(new KvCommand()).setOut(new PrintWriter(out, true));
-        String typed = "pu\tgreeting hello\rsca\tgre\t\r\u001bOA\rexit\r";
         ByteArrayOutputStream screen = new ByteArrayOutputStream();
         try (KvClient kv = KvClient.connect(config, new KvFolder(folder).clientIdentity(config, 1));
                 Terminal terminal = new ExternalTerminal(
@@ -81,8 +92,8 @@ class ShellTest {
             assertThat(ShellCommand.runDialogue(shell, terminal, kv)).isZero();
             assertThat(shell.isOver()).isTrue();
         }
-        assertThat(out.toString()).isEqualTo("greeting\thello\ngreeting\thello\n");
         assertThat(screen.toString(StandardCharsets.UTF_8)).contains("kv> ");
+        return out.toString();
     }
 
     @Test

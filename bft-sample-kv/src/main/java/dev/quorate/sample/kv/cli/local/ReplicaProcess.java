@@ -167,9 +167,32 @@ public final class ReplicaProcess {
         process.destroyForcibly();
     }
 
-    /** Stops it where it is, or has it go on: its connections stay open meanwhile, and say nothing. */
+    /**
+     * Pauses or resumes it. Its connections stay open meanwhile.
+     *
+     * @throws IllegalStateException if the process has ended, or this system cannot pause one
+     */
     public void pause(boolean isPaused) throws IOException {
-        new ProcessBuilder("kill", isPaused ? "-STOP" : "-CONT", String.valueOf(pid())).start();
+        if (!isAlive()) {
+            throw new IllegalStateException(id + " does not run"); // Its pid may be another process's by now.
+        }
+        signal(isPaused ? "STOP" : "CONT", pid());
+    }
+
+    /** Uses the shell's own {@code kill}: small systems lack the program. */
+    static void signal(String signal, long pid) throws IOException {
+        Process kill;
+        try {
+            kill = new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + pid)
+                    .redirectErrorStream(true)
+                    .start();
+        } catch (IOException e) {
+            throw new IllegalStateException("pausing a process needs a POSIX shell: " + e.getMessage(), e);
+        }
+        String output = new String(kill.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (kill.onExit().join().exitValue() != 0) {
+            throw new IllegalStateException("cannot send SIG" + signal + " to process " + pid + ": " + output.strip());
+        }
     }
 
     /** Waits until it has ended, after {@link #kill}. */
