@@ -8,9 +8,11 @@ import org.bouncycastle.math.ec.rfc7748.X25519Field;
 
 /**
  * X25519 (RFC 7748) between the owners of Ed25519 keys. Both curves are the same one in different coordinates, and an Ed25519
- * secret is the hash of a seed, as RFC 8032 has it. That one key pair may serve for both is shown in Thormarker, "On using the
- * same key pair for Ed25519 and an X25519 based KEM" (2021), for a key that is derived as here: by a hash over the secret and
- * both public keys.
+ * secret is the hash of a seed, as RFC 8032 has it. The shared key is a hash over the secret and both public keys.
+ *
+ * <p>One key pair both signs and agrees here. No attack on that is known, but no proof covers it. Thormarker, "On using the
+ * same key pair for Ed25519 and an X25519 based KEM" (2021), treats a related case: a KEM with an ephemeral key, not an
+ * agreement of two fixed keys.
  */
 final class Ed25519Agreement {
     private static final byte[] DOMAIN = "quorate-shared\0".getBytes(StandardCharsets.US_ASCII);
