@@ -47,11 +47,10 @@
       <artifactId>bft-state-rocksdb</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Commands that watch and change a cluster. -->
+    <!-- Commands that found, watch, change, back up and restore a cluster. -->
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-operator</artifactId>
-      <scope>runtime</scope>
       <exclusions>
         <!-- Faster signatures, which need options for Java: see Quorate's guide to sizing. -->
         <exclusion>

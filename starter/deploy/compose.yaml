@@ -1,33 +1,48 @@
-# Four replicas in containers on one machine, to try things out. From the project's folder:
+# Four replicas in containers on one machine, to try things out. They share one folder with all keys.
+# Build the image as the Containerfile says. Then, from the project's folder:
 #
 #   java -cp target/seats.jar com.example.seats.NewCluster data/containers pbft \
 #     seats-0:17000 seats-1:17000 seats-2:17000 seats-3:17000
-#   OWNER=$(id -u):$(id -g) docker compose -f deploy/compose.yaml up --build
-x-replica: &replica
-  image: seats
-  build:
-    context: ..
-    dockerfile: deploy/Containerfile
+#   export OWNER=$(id -u):$(id -g)
+#   docker compose -f deploy/compose.yaml up -d
+#   docker compose -f deploy/compose.yaml run --rm client 12A ann
+#   docker compose -f deploy/compose.yaml run --rm operator status /data
+x-container: &container
+  image: localhost/seats:1.0
+  pull_policy: never
   user: ${OWNER:-1000:1000}
   volumes:
     - ../data/containers:/data
-  restart: unless-stopped
+
+x-replica: &replica
+  # A replica that was removed from the cluster ends with 0, and stays down.
+  restart: on-failure
   stop_grace_period: 40s
 
 services:
   seats-0:
-    <<: *replica
+    <<: [*container, *replica]
     command: ["0"]
-    ports: ["127.0.0.1:9100:9100"]
+    ports: ["127.0.0.1:17100:17100"]
   seats-1:
-    <<: *replica
+    <<: [*container, *replica]
     command: ["1"]
-    ports: ["127.0.0.1:9101:9100"]
+    ports: ["127.0.0.1:17101:17100"]
   seats-2:
-    <<: *replica
+    <<: [*container, *replica]
     command: ["2"]
-    ports: ["127.0.0.1:9102:9100"]
+    ports: ["127.0.0.1:17102:17100"]
   seats-3:
-    <<: *replica
+    <<: [*container, *replica]
     command: ["3"]
-    ports: ["127.0.0.1:9103:9100"]
+    ports: ["127.0.0.1:17103:17100"]
+
+  # The replicas' names exist only in this network, so these two run in it. "up" does not start them.
+  client:
+    <<: *container
+    profiles: [tools]
+    entrypoint: [java, -cp, /app/seats.jar, com.example.seats.Client, /data]
+  operator:
+    <<: *container
+    profiles: [tools]
+    entrypoint: [java, -cp, /app/seats.jar, com.example.seats.Operator]

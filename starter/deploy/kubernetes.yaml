@@ -1,32 +1,28 @@
-# Four replicas, each with a disk of its own, on different machines. From the project's folder:
+# One replica, which sees only its own key. Apply this once for each replica that you run. For replica 2, from its folder:
 #
-#   java -cp target/seats.jar com.example.seats.NewCluster data/kubernetes pbft \
-#     seats-0.seats:17000 seats-1.seats:17000 seats-2.seats:17000 seats-3.seats:17000
-#   cd data/kubernetes
-#   kubectl create configmap seats-config --from-file=cluster.yaml
-#   kubectl create secret generic seats-keys $(for n in 0 1 2 3; do echo --from-file=replica-$n.key; done)
-#   kubectl create configmap seats-first-start --from-literal=new=true
-#   kubectl apply -f ../../deploy/kubernetes.yaml
-#   kubectl rollout status statefulset/seats && kubectl delete configmap seats-first-start
+#   kubectl create configmap seats-2 --from-file=cluster.yaml
+#   kubectl create secret generic seats-2 --from-file=replica-2.key
+#   kubectl create secret generic seats-2-first-start --from-literal=new=true
+#   sed -e s/NUMBER/2/g -e 's|IMAGE|registry.example.org/seats:1.0|' kubernetes.yaml | kubectl apply -f -
+#   kubectl wait --for=condition=Ready --timeout=1h pod/seats-2-0 && kubectl delete secret seats-2-first-start
 #
+# With MinBFT, add --from-file=usig-2 to the third command.
 # The last command matters: a replica that later loses its disk must not take itself for a new one.
-# All replicas can read this secret. If they must not trust each other, give each a namespace and a secret of its own.
+# Quorate's docs/guides/deploying.md explains addresses, updates and new keys.
 apiVersion: v1
 kind: Service
 metadata:
-  name: seats
+  name: seats-NUMBER
 spec:
-  clusterIP: None
+  # Use LoadBalancer if members are outside this Kubernetes cluster.
+  type: ClusterIP
   # Replicas have to find each other before they are ready.
   publishNotReadyAddresses: true
-  selector:
-    app: seats
+  selector: {app: seats, replica: "NUMBER"}
   ports:
-    - name: members
-      port: 17000
-    - name: http
-      port: 9100
+    - {name: members, port: 17000}
 ---
+# Covers all replicas in this namespace.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -35,52 +31,95 @@ spec:
   # f: four replicas tolerate one.
   maxUnavailable: 1
   selector:
-    matchLabels:
-      app: seats
+    matchLabels: {app: seats}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: seats
+spec:
+  podSelector:
+    matchLabels: {app: seats}
+  policyTypes: [Ingress]
+  ingress:
+    # Members prove their keys.
+    - ports: [{port: 17000}]
+    # The pages have no password. The kubelet's probes always get through.
+    - ports: [{port: 17100}]
+      from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: monitoring}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: seats
+  name: seats-NUMBER
 spec:
-  serviceName: seats
-  replicas: 4
-  podManagementPolicy: Parallel
+  serviceName: seats-NUMBER
+  replicas: 1
+  # Kubernetes cannot know whether the other replicas can spare this one. Ask the cluster, then delete the pod.
+  updateStrategy: {type: OnDelete}
   selector:
-    matchLabels:
-      app: seats
+    matchLabels: {app: seats, replica: "NUMBER"}
   template:
     metadata:
-      labels:
-        app: seats
+      labels: {app: seats, replica: "NUMBER"}
       annotations:
         prometheus.io/scrape: "true"
-        prometheus.io/port: "9100"
+        prometheus.io/port: "17100"
     spec:
       terminationGracePeriodSeconds: 40
+      automountServiceAccountToken: false
       securityContext:
+        runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
-                matchLabels:
-                  app: seats
+                matchLabels: {app: seats}
       initContainers:
         - name: files
-          image: seats
+          image: IMAGE
           command:
             - /bin/sh
             - -ec
             - |
-              n=${HOSTNAME##*-}
               umask 077
-              cp /config/cluster.yaml /data/cluster.yaml
-              cp /keys/replica-$n.key /data/replica-$n.key
-              if [ -e /first-start/new ] && [ ! -e /data/store-$n ]; then touch /data/replica-$n.new; fi
+              # The replica updates its configuration and its key. So each version of a given file is installed only once.
+              mkdir -p /data/given
+              for file in /config/* /keys/*; do
+                name=${file##*/}
+                sum=$(sha256sum <"$file")
+                if [ "$sum" != "$(cat /data/given/$name 2>/dev/null)" ]; then
+                  cp "$file" /data/$name
+                  sync /data/$name
+                  echo "$sum" > /data/given/$name
+                fi
+              done
+              # Only a replica without a store is new, and only then may it get a copy of its USIG.
+              for key in /keys/replica-*.key; do
+                n=${key##*-}
+                n=${n%.key}
+                if [ -e /first-start/new ] && [ ! -e /data/store-$n ]; then
+                  for file in /first-start/usig*; do
+                    [ ! -e "$file" ] || install -D -t /data/usig-$n "$file"
+                  done
+                  touch /data/replica-$n.new
+                fi
+              done
+              # fsGroup opens files to the group, and a replica refuses keys that others may read.
+              find /data -name lost+found -prune -o -type f -exec chmod 600 {} +
+              sync -f /data
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /config}
@@ -88,12 +127,17 @@ spec:
             - {name: first-start, mountPath: /first-start}
       containers:
         - name: replica
-          image: seats
-          command: ["/bin/sh", "-c", "exec java -jar /app/seats.jar /data ${HOSTNAME##*-} 0.0.0.0 9100"]
+          image: IMAGE
+          args: ["NUMBER"]
           ports:
             - {name: members, containerPort: 17000}
-            - {name: http, containerPort: 9100}
-          # Ready means that it votes and has caught up, so an update goes on to the next one only then.
+            - {name: http, containerPort: 17100}
+          # Recovery from a large store takes a while.
+          startupProbe:
+            httpGet: {path: /live, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 3
+            failureThreshold: 360
           readinessProbe:
             httpGet: {path: /ready, port: http}
             periodSeconds: 5
@@ -106,15 +150,23 @@ spec:
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
+            # RocksDB's native library is unpacked there.
+            - {name: tmp, mountPath: /tmp}
       volumes:
         - name: config
-          configMap: {name: seats-config}
+          configMap: {name: seats-NUMBER}
         - name: keys
-          secret: {secretName: seats-keys}
+          secret: {secretName: seats-NUMBER}
         - name: first-start
-          configMap: {name: seats-first-start, optional: true}
+          secret: {secretName: seats-NUMBER-first-start, optional: true}
+        - name: tmp
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -3,6 +3,7 @@ package com.example.seats;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.objects.ObjectClient;
+import dev.quorate.transport.HostNames;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -11,6 +12,7 @@ public final class Client {
     private Client() {}
 
     public static void main(String... args) throws IOException {
+        HostNames.cacheBriefly();
         try (BftClient client = new ClusterFolder(Path.of(args[0])).connect(0)) {
             Seats seats = ObjectClient.of(Seats.class, client);
             if (args.length == 3) {

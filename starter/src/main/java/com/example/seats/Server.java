@@ -1,15 +1,27 @@
 package com.example.seats;
 
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.Replica;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.objects.ObjectService;
+import dev.quorate.transport.HostNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
-/** Runs one replica until it is killed, and answers probes and Prometheus: {@code Server DIR N HTTP_HOST HTTP_PORT} */
+/** Runs one replica until it is killed, and answers probes and Prometheus. The exit code says whether to start it again. */
 public final class Server {
+    private static final String USAGE = "usage: Server DIR N HTTP_HOST HTTP_PORT";
+
+    /** The replica is no longer a member of the cluster. */
+    private static final int REMOVED = 0;
+    /** Another start may help. */
+    private static final int FAILED = 1;
+    /** Somebody has to correct an argument or a file. */
+    private static final int MISTAKE = 2;
+
     private Server() {}
 
     /** A new instance of the service, for one replica. */
@@ -17,16 +29,49 @@ public final class Server {
         return ObjectService.of(Seats.class, SeatPlan::new);
     }
 
-    public static void main(String... args) throws IOException, InterruptedException {
-        ReplicaEndpoint endpoint = ReplicaEndpoint.start(new InetSocketAddress(args[2], Integer.parseInt(args[3])));
-        Replica replica = new ClusterFolder(Path.of(args[0]))
-                .start(Integer.parseInt(args[1]), service(), builder -> builder.listener(endpoint.listener()));
-        endpoint.watch(replica);
-        // Stops at a checkpoint, so that another version of the service can start on this store.
-        Runtime.getRuntime().addShutdownHook(new Thread(replica::close));
-        while (replica.isRunning()) {
-            Thread.sleep(200);
+    public static void main(String... args) throws InterruptedException {
+        HostNames.cacheBriefly();
+        try {
+            Replica replica = start(args);
+            // Stops at a checkpoint, so that another version of the service can start on this store.
+            Runtime.getRuntime().addShutdownHook(new Thread(replica::close));
+            while (replica.isRunning()) {
+                Thread.sleep(200);
+            }
+            if (replica.isRemoved()) {
+                exit(REMOVED, "this replica was removed from the cluster");
+            }
+            exit(FAILED, "this replica has stopped; the log says why");
+        } catch (ConfigException e) {
+            exit(MISTAKE, e.getMessage());
+        } catch (IOException e) {
+            exit(FAILED, PrivateFiles.explain(e));
         }
-        System.exit(replica.isRemoved() ? 0 : 1); // The log says why it has stopped.
+    }
+
+    private static Replica start(String... args) throws IOException {
+        if (args.length != 4 || !args[1].matches("\\d{1,9}") || !args[3].matches("\\d{1,5}")) {
+            throw new ConfigException(USAGE);
+        }
+        ClusterFolder folder = new ClusterFolder(Path.of(args[0]));
+        ReplicaEndpoint endpoint = listen(args[2], Integer.parseInt(args[3]));
+        Replica replica =
+                folder.start(Integer.parseInt(args[1]), service(), builder -> builder.listener(endpoint.listener()));
+        endpoint.watch(replica);
+        return replica;
+    }
+
+    private static ReplicaEndpoint listen(String host, int port) {
+        try {
+            return ReplicaEndpoint.start(new InetSocketAddress(host, port));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ConfigException("cannot answer probes at port " + port + " of " + host + " (" + e.getMessage()
+                    + "); choose another HTTP_HOST or HTTP_PORT");
+        }
+    }
+
+    private static void exit(int code, String why) {
+        System.err.println("seats: " + why);
+        System.exit(code);
     }
 }

@@ -1,0 +1,149 @@
+package dev.quorate.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.junit.Ports;
+import dev.quorate.testing.Patience;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Parties found a cluster of the starter, and each runs its replica with another deploy file, as the guide to deploying says. */
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class DeployedClusterTest {
+    private static Path jar;
+
+    @TempDir
+    private Path dir;
+
+    private final List<Host> hosts = new ArrayList<>();
+    private Hosts.Compose compose;
+
+    @BeforeAll
+    static void buildTheStarter(@TempDir Path folder) throws IOException {
+        jar = StarterJar.build(folder);
+    }
+
+    @AfterEach
+    void stopAll() {
+        hosts.forEach(Host::close);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pbft, 4", "minbft, 3"})
+    void eachFileStartsItsReplicaAgainAlsoWithANewKey(String protocol, int replicas) throws Exception {
+        found(protocol, replicas);
+        for (Host host : hosts) {
+            host.start();
+        }
+        hosts.forEach(Host::awaitReady);
+        assertThat(compose.run("client", "12A", "ann")).endsWith("ann has 12A");
+
+        for (Host host : hosts.subList(0, 3)) {
+            rotateKey(host);
+        }
+        assertThat(compose.run("client", "12A", "bob")).endsWith("12A is taken");
+        compose.run("operator", "status", "/data");
+        if (replicas > 3) {
+            remove(hosts.get(2));
+        }
+    }
+
+    private void rotateKey(Host host) throws Exception {
+        String next = host.key() + ".next";
+        String publicKey =
+                lastLine(operator("keys", "new", host.party.resolve(next).toString()));
+        host.give(next);
+        host.restart();
+        compose.run("operator", "keys", "rotate", "/data", "replica-" + host.number, "--key", publicKey);
+        Patience.eventually().until(() -> !Files.exists(host.data().resolve(next)));
+
+        host.restart(); // A pod's Secret and ConfigMap still have the old key and the old configuration.
+        assertThat(host.data().resolve(host.key())).hasSameTextualContentAs(host.party.resolve(next));
+        assertThat(host.data().resolve(next)).doesNotExist();
+        assertThat(host.data().resolve("replica-" + host.number + ".new")).doesNotExist();
+    }
+
+    /** Neither exit code makes systemd start it again. */
+    private void remove(Host host) throws Exception {
+        compose.run("operator", "members", "remove", "/data", "" + host.number, "--force");
+        assertThat(host.awaitExit()).as(host.log()).isZero();
+        host.start();
+        assertThat("" + host.awaitExit())
+                .as(host.log())
+                .isIn("0", DeployFiles.unit("RestartPreventExitStatus").get(0));
+        assertThat(host.log()).contains("seats: ").doesNotContain("\tat ");
+    }
+
+    @Test
+    void aPortInUseIsReportedOnceAndNotRetried() throws Exception {
+        try (ServerSocket taken = Ports.listen()) {
+            Process server = new ProcessBuilder(
+                            Programs.JAVA,
+                            "-jar",
+                            jar.toString(),
+                            dir.toString(),
+                            "0",
+                            "127.0.0.1",
+                            "" + taken.getLocalPort())
+                    .redirectError(dir.resolve("log").toFile())
+                    .start();
+            assertThat(DeployFiles.unit("RestartPreventExitStatus")).containsExactly("" + server.waitFor());
+            assertThat(Sources.read(dir.resolve("log")))
+                    .contains("port " + taken.getLocalPort(), "choose another")
+                    .doesNotContain("\tat ");
+        }
+    }
+
+    /** The party of replica 1 also has the only client and the only administrator. */
+    private void found(String protocol, int replicas) throws Exception {
+        compose = new Hosts.Compose(1, party(1), jar);
+        hosts.addAll(List.of(
+                        new Hosts.Pod(0, party(0), jar),
+                        compose,
+                        new Hosts.Systemd(2, party(2), jar),
+                        new Hosts.Pod(3, party(3), jar))
+                .subList(0, replicas));
+        List<String> command = new ArrayList<>(
+                List.of("java", "-cp", jar.toString(), "com.example.seats.NewCluster", party(1).toString(), protocol));
+        command.addAll(Ports.addresses(replicas));
+        Programs.run(compose.local(command));
+        for (Host host : hosts) {
+            if (host != compose)
+                Programs.run(new ProcessBuilder("cp", "-a", party(1).toString(), host.party.toString()));
+        }
+        for (Host host : hosts) {
+            host.install();
+        }
+        compose.give("client-0.key");
+        compose.give("admin-0.key");
+    }
+
+    private Path party(int number) {
+        return dir.resolve("party-" + number);
+    }
+
+    private String operator(String... arguments) throws IOException, InterruptedException {
+        return compose.run("operator", arguments);
+    }
+
+    private static String lastLine(String output) {
+        return output.substring(output.lastIndexOf('\n') + 1);
+    }
+}
