@@ -2,6 +2,10 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Fingerprint;
+import dev.quorate.core.Versions;
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
@@ -61,6 +65,7 @@ class DeployedClusterTest {
         assertThat(compose.run("client", "12A", "bob")).endsWith("12A is taken");
         compose.run("operator", "status", "/data");
         if (replicas > 3) {
+            hosts.get(3).restart(); // The fingerprint with which it joined stays valid.
             remove(hosts.get(2));
         }
     }
@@ -82,7 +87,7 @@ class DeployedClusterTest {
 
     /** Neither exit code makes systemd start it again. */
     private void remove(Host host) throws Exception {
-        compose.run("operator", "members", "remove", "/data", "" + host.number, "--force");
+        compose.run("operator", "members", "remove", "/data", "" + host.number);
         assertThat(host.awaitExit()).as(host.log()).isZero();
         host.start();
         assertThat("" + host.awaitExit())
@@ -111,28 +116,37 @@ class DeployedClusterTest {
         }
     }
 
-    /** The party of replica 1 also has the only client and the only administrator. */
+    /** The party of replica 1 has the only client and the only administrator. A fourth replica runs without a deploy file. */
     private void found(String protocol, int replicas) throws Exception {
         compose = new Hosts.Compose(1, party(1), jar);
-        hosts.addAll(List.of(
-                        new Hosts.Pod(0, party(0), jar),
-                        compose,
-                        new Hosts.Systemd(2, party(2), jar),
-                        new Hosts.Pod(3, party(3), jar))
-                .subList(0, replicas));
-        List<String> command = new ArrayList<>(
-                List.of("java", "-cp", jar.toString(), "com.example.seats.NewCluster", party(1).toString(), protocol));
-        command.addAll(Ports.addresses(replicas));
-        Programs.run(compose.local(command));
-        for (Host host : hosts) {
-            if (host != compose)
-                Programs.run(new ProcessBuilder("cp", "-a", party(1).toString(), host.party.toString()));
+        Path common = dir.resolve("common");
+        List<String> found = new ArrayList<>(List.of("found", common.toString()));
+        for (int number = 0; number < replicas; number++) {
+            String name = party(number).getFileName().toString();
+            String roles = number == 1 ? "replica,client,admin" : "replica";
+            operator("card", party(number).toString(), name, Ports.address(), "--protocol", protocol, "--roles", roles);
+            found.add(party(number).resolve(name + ".card").toString());
         }
+        operator(found.toArray(String[]::new));
+        ClusterFolder folder = new ClusterFolder(common);
+        ClusterConfig config = folder.config().withLimits(Patience.limits());
+        assertThat(config.versions().level()).isEqualTo(Versions.newestLevel());
+        Files.writeString(folder.configFile(), config.toYaml());
+        String fingerprint = Fingerprint.of(config, common).toString();
+
+        hosts.addAll(List.of(new Hosts.Pod(0, party(0), jar), compose, new Hosts.Systemd(2, party(2), jar)));
         for (Host host : hosts) {
+            Host.copy(folder.configFile(), host.party);
+            operator("join", host.party.toString(), "--fingerprint", fingerprint);
             host.install();
         }
         compose.give("client-0.key");
         compose.give("admin-0.key");
+        if (replicas > 3) {
+            Host.copy(folder.configFile(), party(3));
+            Files.createDirectory(dir.resolve("host-3"));
+            hosts.add(new Hosts.Plain(3, party(3), jar, fingerprint));
+        }
     }
 
     private Path party(int number) {

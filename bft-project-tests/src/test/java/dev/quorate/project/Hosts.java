@@ -78,6 +78,34 @@ final class Hosts {
         }
     }
 
+    /** Runs in the party's own folder, which joins the cluster at the first start. */
+    static final class Plain extends Host {
+        private final String fingerprint;
+
+        Plain(int number, Path party, Path jar, String fingerprint) {
+            super(number, party, jar);
+            this.fingerprint = fingerprint;
+        }
+
+        @Override
+        Path data() {
+            return party;
+        }
+
+        @Override
+        List<String> prepare() {
+            return List.of(
+                    "java",
+                    "-jar",
+                    "/app/seats.jar",
+                    party.toString(),
+                    "" + number,
+                    "127.0.0.1",
+                    "" + httpPort,
+                    fingerprint);
+        }
+    }
+
     static final class Systemd extends Host {
         private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 

@@ -13,7 +13,8 @@ public final class Client {
 
     public static void main(String... args) throws IOException {
         HostNames.cacheBriefly();
-        try (BftClient client = new ClusterFolder(Path.of(args[0])).connect(0)) {
+        ClusterFolder folder = new ClusterFolder(Path.of(args[0]));
+        try (BftClient client = folder.connect(folder.ownClient(folder.config()))) {
             Seats seats = ObjectClient.of(Seats.class, client);
             if (args.length == 3) {
                 System.out.println(seats.book(args[1], args[2]) ? args[2] + " has " + args[1] : args[1] + " is taken");

@@ -2,6 +2,8 @@ package com.example.seats;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Fingerprint;
+import dev.quorate.core.Party;
 import dev.quorate.core.Replica;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.monitor.ReplicaEndpoint;
@@ -13,7 +15,7 @@ import java.nio.file.Path;
 
 /** Runs one replica until it is killed, and answers probes and Prometheus. The exit code says whether to start it again. */
 public final class Server {
-    private static final String USAGE = "usage: Server DIR N HTTP_HOST HTTP_PORT";
+    private static final String USAGE = "usage: Server DIR N HTTP_HOST HTTP_PORT [FINGERPRINT]";
 
     /** The replica is no longer a member of the cluster. */
     private static final int REMOVED = 0;
@@ -42,7 +44,7 @@ public final class Server {
                 exit(REMOVED, "this replica was removed from the cluster");
             }
             exit(FAILED, "this replica has stopped; the log says why");
-        } catch (ConfigException e) {
+        } catch (ConfigException | IllegalArgumentException e) {
             exit(MISTAKE, e.getMessage());
         } catch (IOException e) {
             exit(FAILED, PrivateFiles.explain(e));
@@ -50,10 +52,12 @@ public final class Server {
     }
 
     private static Replica start(String... args) throws IOException {
-        if (args.length != 4 || !args[1].matches("\\d{1,9}") || !args[3].matches("\\d{1,5}")) {
+        if (args.length < 4 || args.length > 5 || !args[1].matches("\\d{1,9}") || !args[3].matches("\\d{1,5}")) {
             throw new ConfigException(USAGE);
         }
-        ClusterFolder folder = new ClusterFolder(Path.of(args[0]));
+        Path path = Path.of(args[0]);
+        ClusterFolder folder =
+                args.length == 5 ? new Party(path).join(Fingerprint.parse(args[4])) : new ClusterFolder(path);
         ReplicaEndpoint endpoint = listen(args[2], Integer.parseInt(args[3]));
         Replica replica =
                 folder.start(Integer.parseInt(args[1]), service(), builder -> builder.listener(endpoint.listener()));
