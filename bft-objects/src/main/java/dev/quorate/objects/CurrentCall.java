@@ -60,7 +60,7 @@ final class CurrentCall implements Agreed {
         Operation present = present();
         if (!isOrdered) {
             // The replica then has the read ordered, and it is called again with agreed values.
-            throw new UnsupportedOperationException("nothing is agreed on for a read that is not ordered");
+            throw new UnsupportedOperationException("Agreed is unavailable in fast reads");
         }
         return present;
     }

@@ -469,12 +469,12 @@ final class MessageCodec {
 
         @Override
         public void write(byte value) {
-            throw new IllegalStateException("parsed from an array, and not in one piece");
+            throw new IllegalStateException("expected one contiguous buffer");
         }
 
         @Override
         public void write(ByteBuffer buffer) {
-            throw new IllegalStateException("parsed from an array, and not in one");
+            throw new IllegalStateException("expected one backing array");
         }
 
         @Override

@@ -62,7 +62,7 @@ public final class SimulatedDisk implements Disk {
         crashAt = operations + count;
     }
 
-    /** Takes that back, if it has not happened. */
+    /** Cancels a scheduled crash. */
     public void crashNever() {
         crashAt = NEVER;
     }

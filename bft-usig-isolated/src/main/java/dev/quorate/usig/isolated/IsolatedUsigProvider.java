@@ -159,8 +159,8 @@ public final class IsolatedUsigProvider implements UsigProvider {
                     Reason.ROLLED_BACK,
                     "the replica's log knows USIG epoch " + known.get().epoch() + " up to counter "
                             + known.get().counter() + ", and the USIG is in epoch " + own.epoch() + " at "
-                            + own.counter() + ": an older copy of its directory was put back. Begin a new epoch (renew)"
-                            + " and let the replica rejoin");
+                            + own.counter() + ": an older copy of its directory was put back. Move the replica's store"
+                            + " away and restart it, and it rejoins with a new USIG");
         }
     }
 

@@ -75,7 +75,7 @@ public class Ed25519UsigProvider extends SoftwareUsigProvider {
     @Override
     Certifier load(Path directory, UsigIdentity identity) throws IOException {
         Path file = keyFile(directory, identity.epoch());
-        SecretFiles.requireUsable(file, "put it back, or begin a new epoch");
+        SecretFiles.requireUsable(file, "put it back, or move the replica's store away and restart it");
         PrivateKey key;
         try {
             key = KeyFiles.read(file);
@@ -87,8 +87,8 @@ public class Ed25519UsigProvider extends SoftwareUsigProvider {
             throw new UsigStateException(
                     Reason.MISMATCH,
                     file
-                            + " is not the key of the USIG's state beside it: put the right one back, or begin a new"
-                            + " epoch");
+                            + " is not the key of the USIG's state beside it: put the right one back, or"
+                            + " move the replica's store away and restart it");
         }
         return certifier;
     }

@@ -109,7 +109,7 @@ public final class HmacUsigProvider extends SoftwareUsigProvider {
                     Reason.MISMATCH,
                     directory.resolve(SECRET_FILE)
                             + " is not the secret of the USIG's state beside it: put the right one"
-                            + " back, or begin a new epoch");
+                            + " back, from any other replica");
         }
         return certifier;
     }

@@ -93,7 +93,7 @@ final class RecordRing {
             if (slot != next && !empty && !there) {
                 throw new UsigStateException(
                         Reason.CORRUPT,
-                        where + " is damaged: both copies of record " + expected + " are, and the last one is " + last
+                        where + " is damaged: both copies of record " + expected + " are corrupt, and the newest record is " + last
                                 + ". " + StateFile.ADVICE);
             }
         }

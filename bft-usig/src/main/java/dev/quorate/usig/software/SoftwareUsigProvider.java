@@ -63,7 +63,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
             if (StateFile.exists(directory)) {
                 throw new UsigStateException(
                         Reason.ALREADY_INITIALISED,
-                        "there is a USIG in " + directory + " already: open it, or begin a new epoch (renew)");
+                        "there is a USIG in " + directory + " already: use it, or choose another directory");
             }
             prepare(directory);
             return begin(directory, mode, epoch, Optional.empty());

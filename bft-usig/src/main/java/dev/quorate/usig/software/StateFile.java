@@ -14,7 +14,7 @@ import java.util.List;
 final class StateFile implements Closeable {
     static final String NAME = "usig.state";
     static final String ADVICE =
-            "Its counter must not be guessed: begin a new epoch (renew) and let the replica rejoin";
+            "Its counter must not be guessed: move the replica's store away and restart it, and it rejoins with a new USIG";
 
     private final StateHeader header;
     private final RecordRing ring;

@@ -150,7 +150,7 @@ class RecordRingTest {
                 assertThatThrownBy(() -> ring(storage).recover("the file"))
                         .isInstanceOf(UsigStateException.class)
                         .hasMessageContaining("the file is damaged: both copies of record " + number)
-                        .hasMessageContaining("begin a new epoch")
+                        .hasMessageContaining("move the replica's store away and restart it")
                         .extracting(e -> ((UsigStateException) e).reason())
                         .isEqualTo(UsigStateException.Reason.CORRUPT);
             }

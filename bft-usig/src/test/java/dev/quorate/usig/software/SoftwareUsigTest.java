@@ -111,7 +111,7 @@ class SoftwareUsigTest {
             provider.init(context, 0);
             Files.write(context.directory().resolve(StateFile.NAME), new byte[100]);
             assertThatThrownBy(() -> provider.open(context, Optional.empty()))
-                    .hasMessageContaining("begin a new epoch (renew)");
+                    .hasMessageContaining("move the replica's store away and restart it");
             UsigIdentity renewed = provider.renew(context, 1);
             try (Usig usig = provider.open(context, Optional.of(new KnownCounter(0, 50)))) {
                 assertThat(usig.identity()).isEqualTo(renewed);

@@ -76,7 +76,7 @@ final class ClientOptions {
     }
 
     private CliException noQuorum(InvocationException failure) {
-        return CliException.failure(Connections.noResult(timeout, failure) + "; what runs: " + KvProgram.COMMAND
+        return CliException.failure(Connections.noResult(timeout, failure) + "; check with: " + KvProgram.COMMAND
                 + " status " + Text.quote(key.path()));
     }
 
