@@ -2,15 +2,20 @@ package dev.quorate.core.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MessageSizes;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MessageType.Proof;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Mode.Permission;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +24,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +50,24 @@ class DocumentationTest {
                                 limit.min(),
                                 limit.max(),
                                 SYMBOL.matcher(limit.meaning()).replaceFirst("")));
+    }
+
+    @Test
+    void theWholeConfigurationIsValidAndHasEveryKeyThatIsWritten(@TempDir Path dir) throws IOException {
+        String shown = Pages.blocks(Pages.read(Pages.ROOT.resolve("docs/configuration.md")), "yaml")
+                .get(0);
+        ClusterConfig config = ClusterConfig.load(Files.writeString(dir.resolve("cluster.yaml"), shown));
+
+        assertThat(config.f()).isEqualTo(1);
+        assertThat(config.versions().level()).isEqualTo(Versions.newestLevel());
+        assertThat(withoutComments(shown)).isEqualTo(withoutComments(config.toYaml()));
+    }
+
+    private static List<String> withoutComments(String yaml) {
+        return yaml.lines()
+                .map(line -> line.replaceFirst(" *#.*", ""))
+                .filter(line -> !line.isEmpty())
+                .toList();
     }
 
     @Test

@@ -93,8 +93,8 @@ final class RecordRing {
             if (slot != next && !empty && !there) {
                 throw new UsigStateException(
                         Reason.CORRUPT,
-                        where + " is damaged: both copies of record " + expected + " are corrupt, and the newest record is " + last
-                                + ". " + StateFile.ADVICE);
+                        where + " is damaged: both copies of record " + expected
+                                + " are corrupt, and the newest record is " + last + ". " + StateFile.ADVICE);
             }
         }
         List<Entry> entries = consecutive(newest, last);
