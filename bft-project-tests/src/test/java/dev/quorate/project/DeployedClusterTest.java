@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Parties found a cluster of the starter, and each runs its replica with another deploy file, as the guide to deploying says. */
 @Tag("long")
@@ -50,9 +50,9 @@ class DeployedClusterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"pbft, 4", "minbft, 3"})
-    void eachFileStartsItsReplicaAgainAlsoWithANewKey(String protocol, int replicas) throws Exception {
-        found(protocol, replicas);
+    @ValueSource(strings = {"pbft", "minbft"})
+    void eachFileStartsItsReplicaAgainAlsoWithANewKey(String protocol) throws Exception {
+        found(protocol);
         for (Host host : hosts) {
             host.start();
         }
@@ -64,8 +64,8 @@ class DeployedClusterTest {
         }
         assertThat(compose.run("client", "12A", "bob")).endsWith("12A is taken");
         compose.run("operator", "status", "/data");
-        if (replicas > 3) {
-            hosts.get(3).restart(); // The fingerprint with which it joined stays valid.
+        hosts.get(3).restart(); // The fingerprint with which it joined stays valid.
+        if (protocol.equals("minbft")) { // PBFT cannot spare one of four.
             remove(hosts.get(2));
         }
     }
@@ -117,11 +117,11 @@ class DeployedClusterTest {
     }
 
     /** The party of replica 1 has the only client and the only administrator. A fourth replica runs without a deploy file. */
-    private void found(String protocol, int replicas) throws Exception {
+    private void found(String protocol) throws Exception {
         compose = new Hosts.Compose(1, party(1), jar);
         Path common = dir.resolve("common");
         List<String> found = new ArrayList<>(List.of("found", common.toString()));
-        for (int number = 0; number < replicas; number++) {
+        for (int number = 0; number < 4; number++) {
             String name = party(number).getFileName().toString();
             String roles = number == 1 ? "replica,client,admin" : "replica";
             operator("card", party(number).toString(), name, Ports.address(), "--protocol", protocol, "--roles", roles);
@@ -142,11 +142,8 @@ class DeployedClusterTest {
         }
         compose.give("client-0.key");
         compose.give("admin-0.key");
-        if (replicas > 3) {
-            Host.copy(folder.configFile(), party(3));
-            Files.createDirectory(dir.resolve("host-3"));
-            hosts.add(new Hosts.Plain(3, party(3), jar, fingerprint));
-        }
+        Host.copy(folder.configFile(), party(3));
+        hosts.add(new Hosts.Plain(3, party(3), jar, fingerprint));
     }
 
     private Path party(int number) {

@@ -90,7 +90,7 @@ abstract class Host implements AutoCloseable {
     void start() throws IOException, InterruptedException {
         process = local(prepare())
                 .redirectErrorStream(true)
-                .redirectOutput(root.resolve("log").toFile())
+                .redirectOutput(Files.createDirectories(root).resolve("log").toFile())
                 .start();
     }
 
