@@ -132,12 +132,6 @@ spec:
           ports:
             - {name: members, containerPort: 17000}
             - {name: http, containerPort: 17100}
-          # Recovery from a large store takes a while.
-          startupProbe:
-            httpGet: {path: /live, port: http}
-            periodSeconds: 5
-            timeoutSeconds: 3
-            failureThreshold: 360
           readinessProbe:
             httpGet: {path: /ready, port: http}
             periodSeconds: 5

@@ -5,6 +5,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Party;
 import dev.quorate.core.Replica;
+import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.objects.ObjectService;
@@ -59,8 +60,9 @@ public final class Server {
         ClusterFolder folder =
                 args.length == 5 ? new Party(path).join(Fingerprint.parse(args[4])) : new ClusterFolder(path);
         ReplicaEndpoint endpoint = listen(args[2], Integer.parseInt(args[3]));
-        Replica replica =
-                folder.start(Integer.parseInt(args[1]), service(), builder -> builder.listener(endpoint.listener()));
+        int number = Integer.parseInt(args[1]);
+        Replica replica = folder.start(number, service(), builder -> builder.listener(endpoint.listener())
+                .storage(endpoint.timed(FileStore.in(folder.storeDirectory(number)))));
         endpoint.watch(replica);
         return replica;
     }
