@@ -9,6 +9,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.PlannedChange;
@@ -110,6 +111,15 @@ final class ChangeDraft {
                 useSpare();
             }
             case REMOVE -> change.removeReplica(replica.id());
+            case VERSION -> raiseVersion();
+        }
+    }
+
+    private void raiseVersion() {
+        if (inForce.versions().level() < Versions.newestLevel()) {
+            change.raiseLevel();
+        } else {
+            change.raiseServiceVersion();
         }
     }
 

@@ -180,6 +180,7 @@ final class Operator implements SimNetwork.Node {
                 && now.clients().equals(wanted.clients())
                 && now.limits().equals(wanted.limits())
                 && now.administrators().equals(wanted.administrators())
+                && now.versions().equals(wanted.versions())
                 && now.protocol() == wanted.protocol();
     }
 

@@ -27,6 +27,9 @@ import java.util.TreeMap;
  *   <tr><td>{@code cas x 5 7}</td><td>{@code true} if x was 5, and is 7 now; else {@code false}</td></tr>
  *   <tr><td>{@code add x 3}</td><td>the new value: an operation that executes twice shows</td></tr>
  * </table>
+ *
+ * <p>Each migration adds 1 to all registers. From version 1 on, snapshots name their version, and so do the
+ * values that {@code get} and {@code add} return, together with the number of migrations.
  */
 public final class SimService implements ReplicatedService {
     private static final List<String> KEYS = List.of("x", "y", "z");
@@ -42,6 +45,18 @@ public final class SimService implements ReplicatedService {
     private long agreed;
 
     private long lastMillis;
+    private int migrations;
+    private final int newestVersion;
+
+    /** Runs only version 0. */
+    public SimService() {
+        this(0);
+    }
+
+    /** Runs the versions from 0 to {@code newestVersion}. */
+    SimService(int newestVersion) {
+        this.newestVersion = newestVersion;
+    }
 
     /** An operation of a workload that mixes reads and writes of few keys and few values. */
     public static Bytes randomOperation(Randomness random) {
@@ -87,7 +102,7 @@ public final class SimService implements ReplicatedService {
             // explored.
             agreed = 31 * agreed + millis + operation.random().nextLong();
         }
-        return apply(operation.asString(), operation.sequenceNumber()).getBytes(StandardCharsets.US_ASCII);
+        return apply(operation).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Of all registers but one it is known when they last changed. */
@@ -97,10 +112,26 @@ public final class SimService implements ReplicatedService {
             throw new UnsupportedOperationException("not a read: " + operation.asString());
         }
         String key = operation.asString().split(" ", -1)[1];
-        byte[] value = Long.toString(registers.getOrDefault(key, 0L)).getBytes(StandardCharsets.US_ASCII);
+        byte[] value = text(registers.getOrDefault(key, 0L), operation).getBytes(StandardCharsets.US_ASCII);
         return key.equals(KEYS.get(0))
                 ? ReadResult.of(value)
                 : ReadResult.of(value, lastChanged.getOrDefault(key, SequenceNumber.ZERO));
+    }
+
+    private String text(long value, Operation operation) {
+        int version = operation.serviceVersion();
+        return version == 0 && migrations == 0 ? Long.toString(value) : value + " v" + version + "/" + migrations;
+    }
+
+    @Override
+    public int newestServiceVersion() {
+        return newestVersion;
+    }
+
+    @Override
+    public void migrateToVersion(int version) {
+        registers.replaceAll((key, value) -> value + 1);
+        migrations++;
     }
 
     private void set(String key, long value, SequenceNumber at) {
@@ -108,12 +139,13 @@ public final class SimService implements ReplicatedService {
         lastChanged.put(key, at);
     }
 
-    private String apply(String operation, SequenceNumber at) {
-        String[] words = operation.split(" ", -1);
+    private String apply(Operation operation) {
+        SequenceNumber at = operation.sequenceNumber();
+        String[] words = operation.asString().split(" ", -1);
         String key = words[1];
         long value = registers.getOrDefault(key, 0L);
         return switch (words[0]) {
-            case "get" -> Long.toString(value);
+            case "get" -> text(value, operation);
             case "put" -> {
                 set(key, number(words[2]), at);
                 yield "ok";
@@ -121,7 +153,7 @@ public final class SimService implements ReplicatedService {
             case "cas" -> Boolean.toString(compareAndSet(key, value, words, at));
             case "add" -> {
                 set(key, value + number(words[2]), at);
-                yield Long.toString(value + number(words[2]));
+                yield text(value + number(words[2]), operation);
             }
             default -> throw new IllegalArgumentException("no such operation: " + words[0]);
         };
@@ -144,6 +176,10 @@ public final class SimService implements ReplicatedService {
 
     @Override
     public void snapshot(SnapshotWriter out) throws IOException {
+        if (out.serviceVersion() > 0) {
+            out.writeInt(out.serviceVersion());
+            out.writeInt(migrations);
+        }
         out.writeLong(agreed);
         out.writeLong(lastMillis);
         out.writeInt(registers.size());
@@ -156,6 +192,10 @@ public final class SimService implements ReplicatedService {
 
     @Override
     public void restore(SnapshotReader in) throws IOException {
+        if (in.serviceVersion() > 0 && in.readInt() != in.serviceVersion()) {
+            throw new IOException("the state is not of version " + in.serviceVersion());
+        }
+        migrations = in.serviceVersion() > 0 ? in.readInt() : 0;
         agreed = in.readLong();
         lastMillis = in.readLong();
         registers.clear();

@@ -6,6 +6,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.simulator.check.CallOrderChecker;
@@ -24,6 +25,7 @@ import dev.quorate.simulator.fault.MapRuns;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.fault.Strategies;
 import dev.quorate.simulator.fault.Swarm;
+import dev.quorate.simulator.fault.Upgrades;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.CoreFactory;
@@ -83,7 +85,7 @@ public final class Simulation {
 
     /** Simulates the simulator's own service, {@link SimService}. */
     public static Simulation ofRegisters() {
-        Simulation registers = of(SimService::new, SimService::randomOperation)
+        Simulation registers = of(() -> new SimService(Integer.MAX_VALUE), SimService::randomOperation)
                 .keys(SimService::keyOf)
                 .reads(SimService::isRead)
                 .operationsOfFaultyClients(SimService::faultyOperation);
@@ -92,7 +94,7 @@ public final class Simulation {
     }
 
     /**
-     * Simulates a service of your own.
+     * Simulates a service of your own, in its newest version.
      *
      * @param services makes one service in its initial state for each start of each replica; they must not share
      *     anything
@@ -154,7 +156,7 @@ public final class Simulation {
 
     /**
      * Has the configuration change several times in every run: replicas, clients, keys, administrators, limits and the protocol.
-     * Otherwise few runs have changes.
+     * Otherwise few runs have changes. With {@link #ofRegisters}, some runs also raise the level and the version of the service.
      */
     public Simulation manyChanges() {
         this.manyChanges = true;
@@ -163,7 +165,7 @@ public final class Simulation {
 
     /**
      * Leaves out the hardships: unusual limits, a network that stays slow or broken, faults of the service, faults at
-     * protocol events, strategies, and maps that were not asked for. The rest of each seed's plan stays the same.
+     * protocol events, strategies, upgrades, and maps that were not asked for. The rest of each seed's plan stays the same.
      */
     public Simulation mild() {
         this.mild = true;
@@ -226,6 +228,9 @@ public final class Simulation {
         if (!mild) {
             plan = Hardships.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand);
         }
+        if (!mild && manyChanges && isCommand) {
+            plan = Upgrades.add(new Seed(seed), plan);
+        }
         boolean hasMap = isCommand
                 ? onMap || (!mild && MapRuns.isDrawn(new Seed(seed), plan))
                 : services.get() instanceof MapService;
@@ -271,7 +276,8 @@ public final class Simulation {
                 atFirst + plan.newClients(),
                 plan.limits(),
                 plan.fastReads());
-        Members members = new Members(withClients(all.config(), atFirst), all.replicas(), all.clients());
+        Members members = new Members(
+                withClients(all.config(), atFirst).withVersions(firstVersions()), all.replicas(), all.clients());
         return new World(
                 seed,
                 members,
@@ -279,6 +285,12 @@ public final class Simulation {
                 keyring,
                 new RunServices(services, plan)::forReplica,
                 new Journal(KEPT_EVENTS));
+    }
+
+    /** A user's service runs in its newest version. The simulator's own begins where upgrades can raise it. */
+    private Versions firstVersions() {
+        Versions newest = isCommand ? Versions.FIRST : Versions.newest(services.get());
+        return newest.service() == 0 ? Versions.FIRST : newest;
     }
 
     /** The configuration with so many of its clients. */
@@ -307,9 +319,15 @@ public final class Simulation {
         wrapped.proven().ifPresent(proven -> checkers.add(new ProofsChecker(proven, plan.limits(), isFastRead)));
         wrapped.watched().ifPresent(watched -> checkers.add(new WatchesChecker(watched, plan.limits())));
         checkers.add(new ReplayChecker(faultless, plan.limits(), words));
-        if (keys.isPresent() && (plan.byzantineClients() + plan.newClients() == 0 || faultyOperations.isPresent())) {
-            checkers.add(new LinearizabilityChecker<>(
-                    new ServiceModel(faultless, plan.limits().get(Limit.MAX_RESULT_BYTES), keys.get())));
+        // A migration is in no client's history, so only the replay can explain what follows it.
+        boolean seesAllWrites = !plan.raisesVersions()
+                && (plan.byzantineClients() + plan.newClients() == 0 || faultyOperations.isPresent());
+        if (keys.isPresent() && seesAllWrites) {
+            checkers.add(new LinearizabilityChecker<>(new ServiceModel(
+                    faultless,
+                    plan.limits().get(Limit.MAX_RESULT_BYTES),
+                    keys.get(),
+                    world.members().config().versions().service())));
         }
         return checkers;
     }

@@ -15,7 +15,6 @@ import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
@@ -52,6 +51,7 @@ public final class ProofsChecker implements Checker {
 
     private final Supplier<MapService> services;
     private final Limits limits;
+    private final Migrations migrations = new Migrations();
     private final Predicate<Bytes> isFastRead;
     private final NavigableMap<SequenceNumber, List<Operation>> batches = new TreeMap<>();
 
@@ -83,6 +83,7 @@ public final class ProofsChecker implements Checker {
 
     @Override
     public Optional<Violation> observe(Observation observation) {
+        migrations.observe(observation);
         if (observation instanceof Observation.Executed batch) {
             batches.putIfAbsent(batch.sequenceNumber(), batch.given());
             batch.requests().forEach(request -> positions.put(request, batch.sequenceNumber()));
@@ -141,7 +142,7 @@ public final class ProofsChecker implements Checker {
     @Override
     public Optional<Violation> finish() {
         MapService service = services.get();
-        ServiceRunner runner = new ServiceRunner(service, limits);
+        ServiceRunner runner = migrations.runner(service, limits);
         SequenceNumber lastEmpty = SequenceNumber.ZERO;
         NavigableMap<SequenceNumber, List<Answer>> due = new TreeMap<>();
         answers.forEach(answer -> due.computeIfAbsent(answer.proven().position(), at -> new ArrayList<>())
@@ -149,7 +150,7 @@ public final class ProofsChecker implements Checker {
         NavigableSet<SequenceNumber> stops = new TreeSet<>(batches.keySet());
         stops.addAll(due.keySet());
         for (SequenceNumber at : stops) {
-            runner.execute(new Effect.Execute(at, batches.getOrDefault(at, List.of())), first -> {});
+            runner.execute(migrations.execute(at, batches.getOrDefault(at, List.of())), first -> {});
             lastEmpty = service.state().size() == 0 ? at : lastEmpty;
             for (Answer answer : due.getOrDefault(at, List.of())) {
                 Optional<String> flaw = flawOf(answer, service.state());

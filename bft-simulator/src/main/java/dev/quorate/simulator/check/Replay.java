@@ -36,6 +36,7 @@ final class Replay {
     private static final int SHOWN = 8;
 
     private final ServiceRunner service;
+    private final Migrations migrations;
     private final ServiceWords words;
     /** In their order; of each what every correct replica did. */
     private final List<List<Observation.Executed>> batches;
@@ -52,11 +53,13 @@ final class Replay {
     Replay(
             ReplicatedService service,
             Limits limits,
+            Migrations migrations,
             ServiceWords words,
             List<List<Observation.Executed>> batches,
             Map<RequestId, Answer> ordered,
             List<Answer> reads) {
-        this.service = new ServiceRunner(service, limits);
+        this.service = migrations.runner(service, limits);
+        this.migrations = migrations;
         this.words = words;
         this.batches = batches;
         this.ordered = ordered;
@@ -134,7 +137,7 @@ final class Replay {
 
     private Optional<String> replay(Observation.Executed batch, List<Observation.Executed> everywhere) {
         List<Result> results = new ArrayList<>();
-        Effect.Execute execute = new Effect.Execute(batch.sequenceNumber(), batch.given());
+        Effect.Execute execute = migrations.execute(batch.sequenceNumber(), batch.given());
         Event.Executed rest = service.execute(execute, first -> results.addAll(first.results()));
         results.addAll(rest.results());
         for (int i = 0; i < results.size(); i++) {

@@ -25,6 +25,7 @@ public final class ReplayChecker implements Checker {
 
     private final Supplier<? extends ReplicatedService> services;
     private final Limits limits;
+    private final Migrations migrations = new Migrations();
     private final ServiceWords words;
     /** What each replica did at each position. */
     private final SortedMap<SequenceNumber, List<Observation.Executed>> batches = new TreeMap<>();
@@ -64,6 +65,7 @@ public final class ReplayChecker implements Checker {
 
     @Override
     public Optional<Violation> observe(Observation observation) {
+        migrations.observe(observation);
         events++;
         if (observation instanceof Observation.Executed executed) {
             batches.computeIfAbsent(executed.sequenceNumber(), at -> new ArrayList<>())
@@ -99,7 +101,7 @@ public final class ReplayChecker implements Checker {
     @Override
     public Optional<Violation> finish() {
         try {
-            return new Replay(services.get(), limits, words, List.copyOf(batches.values()), ordered, reads)
+            return new Replay(services.get(), limits, migrations, words, List.copyOf(batches.values()), ordered, reads)
                     .run()
                     .map(explanation -> Invariant.LINEARIZABILITY.violated(explanation));
         } catch (AssertionError e) {

@@ -36,21 +36,34 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
     private final ReplicatedService service;
     private final ServiceRunner runner;
     private final Function<Bytes, Optional<Bytes>> keyOf;
+    private final int version;
     private final Bytes initial;
     /** Looked up only, never iterated over. */
     private final Map<Case, Step<Bytes>> known = new HashMap<>();
+
+    /** For a service in version 0. */
+    public ServiceModel(
+            Supplier<? extends ReplicatedService> newService,
+            int maxResultBytes,
+            Function<Bytes, Optional<Bytes>> keyOf) {
+        this(newService, maxResultBytes, keyOf, 0);
+    }
 
     /**
      * @param newService makes a service in its initial state
      * @param maxResultBytes as in the cluster's limits
      * @param keyOf see {@link Model#key}
+     * @param version of the service
      */
     public ServiceModel(
             Supplier<? extends ReplicatedService> newService,
             int maxResultBytes,
-            Function<Bytes, Optional<Bytes>> keyOf) {
+            Function<Bytes, Optional<Bytes>> keyOf,
+            int version) {
+        this.version = version;
         this.service = newService.get();
-        this.runner = new ServiceRunner(service, Limits.defaults().with(Limit.MAX_RESULT_BYTES, maxResultBytes));
+        this.runner =
+                new ServiceRunner(service, Limits.defaults().with(Limit.MAX_RESULT_BYTES, maxResultBytes), version);
         this.keyOf = keyOf;
         this.initial = snapshot();
     }
@@ -81,7 +94,7 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
     }
 
     private Step<Bytes> executeAnew(Bytes state, Invocation invocation) {
-        try (SnapshotReader in = new SnapshotReader(new ByteArrayInputStream(state.unsafeArray()))) {
+        try (SnapshotReader in = new SnapshotReader(new ByteArrayInputStream(state.unsafeArray()), version)) {
             service.restore(in);
         } catch (IOException e) {
             throw new UncheckedIOException("the service cannot restore what it wrote itself", e);
@@ -95,7 +108,7 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
 
     private Bytes snapshot() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (SnapshotWriter out = new SnapshotWriter(bytes)) {
+        try (SnapshotWriter out = new SnapshotWriter(bytes, version)) {
             service.snapshot(out);
         } catch (IOException e) {
             throw new UncheckedIOException("the service cannot write its state", e);

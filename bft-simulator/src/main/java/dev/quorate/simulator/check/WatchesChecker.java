@@ -10,7 +10,6 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
-import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
@@ -34,6 +33,7 @@ public final class WatchesChecker implements Checker {
 
     private final Supplier<MapService> services;
     private final Limits limits;
+    private final Migrations migrations = new Migrations();
     private final NavigableMap<SequenceNumber, List<Operation>> batches = new TreeMap<>();
 
     /** Looked up only, never iterated over. */
@@ -50,6 +50,7 @@ public final class WatchesChecker implements Checker {
 
     @Override
     public Optional<Violation> observe(Observation observation) {
+        migrations.observe(observation);
         if (observation instanceof Observation.Executed batch) {
             batches.putIfAbsent(batch.sequenceNumber(), batch.given());
         } else if (observation instanceof Observation.ClientHandled step) {
@@ -85,11 +86,11 @@ public final class WatchesChecker implements Checker {
     @Override
     public Optional<Violation> finish() {
         MapService service = services.get();
-        ServiceRunner runner = new ServiceRunner(service, limits);
+        ServiceRunner runner = migrations.runner(service, limits);
         Map<Bytes, Bytes> before = new TreeMap<>();
         for (Map.Entry<SequenceNumber, List<Operation>> batch : batches.entrySet()) {
             SequenceNumber at = batch.getKey();
-            runner.execute(new Effect.Execute(at, batch.getValue()), first -> {});
+            runner.execute(migrations.execute(at, batch.getValue()), first -> {});
             Map<Bytes, Bytes> now = new TreeMap<>();
             service.state().range(Bytes.EMPTY, Optional.empty()).forEach(entry -> now.put(entry.key(), entry.value()));
             List<Change> differences = differences(at, before, now);

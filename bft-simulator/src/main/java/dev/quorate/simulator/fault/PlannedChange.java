@@ -3,6 +3,7 @@ package dev.quorate.simulator.fault;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A change of the running cluster's configuration that is part of a run.
@@ -36,7 +37,9 @@ public record PlannedChange(long atNanos, List<Kind> kinds, int value, boolean r
         /** A spare replica takes the place of another one. */
         REPLACE,
         /** A replica leaves, and those behind it get other ids. */
-        REMOVE
+        REMOVE,
+        /** The level goes up, or the version of the service if the level is the newest. */
+        VERSION
     }
 
     public PlannedChange {
@@ -46,6 +49,12 @@ public record PlannedChange(long atNanos, List<Kind> kinds, int value, boolean r
     /** A change that leaves sizes and periods alone. */
     public PlannedChange(long atNanos, List<Kind> kinds, int value) {
         this(atNanos, kinds, value, false);
+    }
+
+    /** The same change, with one more part. */
+    PlannedChange with(Kind kind) {
+        return new PlannedChange(
+                atNanos, Stream.concat(kinds.stream(), Stream.of(kind)).toList(), value, rarerLimits);
     }
 
     /** Whether this is part of it. */

@@ -99,6 +99,37 @@ public record RunPlan(
                 hastyOperator);
     }
 
+    /** The same run with other changes of the configuration. */
+    RunPlan withChanges(List<PlannedChange> others) {
+        return new RunPlan(
+                protocol,
+                signatureScheme,
+                replicas,
+                limits,
+                timing,
+                conditions,
+                healed,
+                clients,
+                activeClients,
+                byzantineClients,
+                activeByzantineClients,
+                faulty,
+                faults,
+                clockRates,
+                maxStartNanos,
+                faultPhaseNanos,
+                stateParts,
+                service,
+                fastReads,
+                others,
+                hastyOperator);
+    }
+
+    /** Whether a change raises the level or the version of the service. */
+    public boolean raisesVersions() {
+        return changes.stream().anyMatch(change -> change.has(PlannedChange.Kind.VERSION));
+    }
+
     /** Whether the clock of this machine is wrong at any time. */
     public boolean hasWrongClock(Peer machine) {
         return faults.stream()

@@ -137,10 +137,12 @@ public final class Swarm {
         return changes;
     }
 
-    /** Of every kind, and often several at once. */
+    /** Of every kind but those of {@link Upgrades}, and often several at once. */
     private List<PlannedChange> manyChanges() {
         Randomness random = seed.stream("swarm: many changes of the configuration");
-        List<PlannedChange.Kind> all = List.of(PlannedChange.Kind.values());
+        List<PlannedChange.Kind> all = Arrays.stream(PlannedChange.Kind.values())
+                .filter(kind -> kind != PlannedChange.Kind.VERSION)
+                .toList();
         List<PlannedChange> changes = new ArrayList<>();
         for (int count = random.between(2, 8); count > 0; count--) {
             List<PlannedChange.Kind> kinds =

@@ -52,6 +52,17 @@ final class Ballast {
         }
     }
 
+    /** Changes each value, in a loop over the map as it was. */
+    void migrate(StateMap state) {
+        for (StateMap.Entry entry : state.range(key(0), Optional.of(key(keys)))) {
+            byte[] value = entry.value().toArray();
+            for (int i = 0; i < value.length; i += Long.BYTES) {
+                value[i]++;
+            }
+            state.put(entry.key(), Bytes.wrap(value));
+        }
+    }
+
     private void write(StateMap state, Randomness random) {
         long read = state.get(key(random.below(keys)))
                 .filter(value -> value.length() >= Long.BYTES)

@@ -12,10 +12,12 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Wraps a service so that faults can corrupt its state. Only a restore of a right state repairs it. */
-public class ErraticService implements ReplicatedService {
-    private final ReplicatedService service;
+public class ErraticService extends ServiceWrapper {
     private final boolean freezes;
     private Corruption corruption = Corruption.NONE;
+
+    /** That of the state. {@link #freeze} writes it before a writer says so. */
+    private int version;
 
     /** What is wrong with the state. */
     public enum Corruption {
@@ -28,8 +30,8 @@ public class ErraticService implements ReplicatedService {
 
     /** @param freezes whether its snapshots are written while it goes on */
     public ErraticService(ReplicatedService service, boolean freezes) {
+        super(service);
         this.freezes = freezes;
-        this.service = service;
     }
 
     void corrupt(Corruption how) {
@@ -51,6 +53,12 @@ public class ErraticService implements ReplicatedService {
         return corruption == Corruption.VISIBLE ? ReadResult.of(asSeen(right.value())) : right;
     }
 
+    @Override
+    public void migrateToVersion(int next) throws Exception {
+        super.migrateToVersion(next);
+        version = next;
+    }
+
     private byte[] asSeen(byte[] result) {
         return corruption == Corruption.VISIBLE ? Arrays.copyOf(result, result.length + 1) : result;
     }
@@ -67,7 +75,7 @@ public class ErraticService implements ReplicatedService {
             return Optional.empty();
         }
         ByteArrayOutputStream copy = new ByteArrayOutputStream();
-        try (SnapshotWriter out = new SnapshotWriter(copy)) {
+        try (SnapshotWriter out = new SnapshotWriter(copy, version)) {
             snapshot(out);
         }
         return Optional.of(copy::writeTo);
@@ -75,12 +83,8 @@ public class ErraticService implements ReplicatedService {
 
     @Override
     public void restore(SnapshotReader in) throws IOException {
+        version = in.serviceVersion();
         service.restore(in);
         corruption = Corruption.valueOf(in.readUTF());
-    }
-
-    @Override
-    public String toString() {
-        return service.toString();
     }
 }

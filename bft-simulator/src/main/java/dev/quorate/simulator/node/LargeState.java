@@ -14,19 +14,18 @@ import java.util.Arrays;
  * A service whose state has many small parts besides what another one keeps in it, so that fetching it takes long. Each
  * operation changes some of them.
  */
-public final class LargeState implements ReplicatedService {
+public final class LargeState extends ServiceWrapper {
     private static final int PART_BYTES = 512;
     /** The share of the parts that an operation changes, as a divisor. */
     private static final int SHARE = 10;
 
-    private final ReplicatedService service;
     private final SnapshotPart[] parts;
     private final long[] versions;
     /** What all parts follow from. */
     private long operations;
 
     public LargeState(ReplicatedService service, int parts) {
-        this.service = service;
+        super(service);
         this.parts = new SnapshotPart[parts];
         this.versions = new long[parts];
     }
@@ -73,10 +72,5 @@ public final class LargeState implements ReplicatedService {
 
     private static byte[] content(int part, long version) {
         return ByteBuffer.allocate(PART_BYTES).putLong(part).putLong(version).array();
-    }
-
-    @Override
-    public String toString() {
-        return service.toString();
     }
 }

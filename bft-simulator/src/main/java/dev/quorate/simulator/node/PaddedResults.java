@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /** Wraps a service, and appends zeros to its results, so that they meet the limits for results. It turns some into refusals. */
-public final class PaddedResults implements ReplicatedService {
+public final class PaddedResults extends ServiceWrapper {
     /** Results have one of this many lengths, which depends on the operation alone. */
     private static final int LENGTHS = 6;
 
@@ -22,11 +22,10 @@ public final class PaddedResults implements ReplicatedService {
     /** One operation in so many is refused, after it has taken effect. */
     private static final int REFUSALS = 7;
 
-    private final ReplicatedService service;
     private final int maxPaddingBytes;
 
     public PaddedResults(ReplicatedService service, int maxPaddingBytes) {
-        this.service = service;
+        super(service);
         this.maxPaddingBytes = maxPaddingBytes;
     }
 
@@ -62,10 +61,5 @@ public final class PaddedResults implements ReplicatedService {
     @Override
     public void restore(SnapshotReader in) throws IOException {
         service.restore(in);
-    }
-
-    @Override
-    public String toString() {
-        return service.toString();
     }
 }

@@ -41,6 +41,9 @@ public class ServiceOnMap extends MapService {
     /** The map of the call that is under way. */
     private StateMap current;
 
+    /** That of the state. {@link #freezeFields} writes it before a writer says so. */
+    private int version;
+
     /**
      * How a run uses the map.
      *
@@ -105,6 +108,19 @@ public class ServiceOnMap extends MapService {
     }
 
     @Override
+    public int newestServiceVersion() {
+        return wrapped.newestServiceVersion();
+    }
+
+    @Override
+    protected void migrateToVersion(int next, StateMap state) throws Exception {
+        current = state;
+        ballast.migrate(state);
+        wrapped.migrateToVersion(next);
+        version = next;
+    }
+
+    @Override
     protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
         return true;
     }
@@ -119,7 +135,7 @@ public class ServiceOnMap extends MapService {
     protected StateView freezeFields() throws IOException {
         List<StateView> pieces = new ArrayList<>();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        wrapped.snapshot(new SnapshotWriter(bytes) {
+        wrapped.snapshot(new SnapshotWriter(bytes, version) {
             @Override
             public void writePart(SnapshotPart part) {
                 byte[] before = bytes.toByteArray();
@@ -138,33 +154,32 @@ public class ServiceOnMap extends MapService {
 
     @Override
     protected void restoreFields(SnapshotReader in) throws IOException {
+        version = in.serviceVersion();
         wrapped.restore(in);
     }
 
-    private static Bytes snapshotOf(ReplicatedService service) throws IOException {
+    private static Bytes snapshotOf(ReplicatedService service, int version) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (SnapshotWriter out = new SnapshotWriter(bytes)) {
+        try (SnapshotWriter out = new SnapshotWriter(bytes, version)) {
             service.snapshot(out);
         }
         return Bytes.wrap(bytes.toByteArray());
     }
 
     /** Keeps the whole state of a small service in one entry of the map. */
-    private final class InMap implements ReplicatedService {
-        private final ReplicatedService service;
-
+    private final class InMap extends ServiceWrapper {
         /** Null until the first call. */
         private Bytes initial;
 
         private InMap(ReplicatedService service) {
-            this.service = service;
+            super(service);
         }
 
         @Override
         public byte[] execute(Operation operation) throws Exception {
-            Bytes before = load();
+            Bytes before = load(operation.serviceVersion());
             byte[] result = service.execute(operation);
-            Bytes after = snapshotOf(service);
+            Bytes after = snapshotOf(service, operation.serviceVersion());
             if (!after.equals(before)) {
                 current.put(REGISTERS, after);
             }
@@ -173,14 +188,21 @@ public class ServiceOnMap extends MapService {
 
         @Override
         public ReadResult read(Operation operation) throws Exception {
-            load();
+            load(operation.serviceVersion());
             return service.read(operation);
         }
 
-        private Bytes load() throws IOException {
-            initial = initial == null ? snapshotOf(service) : initial;
+        @Override
+        public void migrateToVersion(int next) throws Exception {
+            load(next - 1);
+            service.migrateToVersion(next);
+            current.put(REGISTERS, snapshotOf(service, next));
+        }
+
+        private Bytes load(int inVersion) throws IOException {
+            initial = initial == null ? snapshotOf(service, inVersion) : initial;
             Bytes state = current.get(REGISTERS).orElse(initial);
-            service.restore(new SnapshotReader(new ByteArrayInputStream(state.unsafeArray())));
+            service.restore(new SnapshotReader(new ByteArrayInputStream(state.unsafeArray()), inVersion));
             return state;
         }
 

@@ -1,0 +1,49 @@
+package dev.quorate.simulator.check;
+
+import dev.quorate.core.Limits;
+import dev.quorate.core.Operation;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.execution.ServiceRunner;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+
+/**
+ * Where the service of a replay migrates: at the position with which the first epoch of each version began. This follows from the
+ * configurations alone, and not from what the replicas told their services.
+ */
+final class Migrations {
+    /** By version. The lowest is the one with which the cluster began. */
+    private final NavigableMap<Integer, SequenceNumber> positions = new TreeMap<>();
+
+    void observe(Observation observation) {
+        if (observation instanceof Observation.Began now) {
+            positions.merge(
+                    now.config().versions().service(),
+                    now.config().epoch().begin(),
+                    (one, other) -> one.isAfter(other) ? other : one);
+        }
+    }
+
+    /** Runs a service from its initial state. */
+    ServiceRunner runner(ReplicatedService service, Limits limits) {
+        return new ServiceRunner(service, limits, first());
+    }
+
+    private int first() {
+        return positions.isEmpty() ? 0 : positions.firstKey();
+    }
+
+    /** What the service has to do at a position. */
+    Effect.Execute execute(SequenceNumber at, List<Operation> operations) {
+        OptionalInt migration = positions.tailMap(first(), false).entrySet().stream()
+                .filter(entry -> entry.getValue().equals(at))
+                .mapToInt(Map.Entry::getKey)
+                .findFirst();
+        return new Effect.Execute(at, operations, migration);
+    }
+}
