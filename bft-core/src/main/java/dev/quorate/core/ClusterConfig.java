@@ -190,7 +190,8 @@ public record ClusterConfig(
         }
         requireDistinctMembers(scheme, replicas, clients);
         if (versions.level() < 2 && clients.stream().anyMatch(ClientInfo::mayBackUp)) {
-            throw new IllegalArgumentException("a client's right to back up needs level 2: raise the level first");
+            throw new IllegalArgumentException(
+                    "a client's right to back up needs level 2: raise the level first. A program that copies a configuration must pass its versions to the constructor");
         }
         if (usig.isPresent()) {
             requireFit(usig.get(), protocol, replicas.size());

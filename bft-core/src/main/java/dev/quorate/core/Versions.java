@@ -70,8 +70,10 @@ public record Versions(int level, int service) {
                             + code.newestServiceVersion() + ": upgrade the service, and start this replica again");
         }
         if (service < code.oldestServiceVersion()) {
-            throw new ConfigException("the cluster is at service version " + service + ", and this code needs version "
-                    + code.oldestServiceVersion() + ": raise the service version with the previous code first");
+            throw new ConfigException(
+                    "the cluster is at service version " + service + ", and this code needs version "
+                            + code.oldestServiceVersion()
+                            + ": raise the service version with the previous code first. If the cluster is further, start this replica with the current cluster.yaml");
         }
     }
 }

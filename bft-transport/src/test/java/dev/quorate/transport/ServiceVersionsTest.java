@@ -162,6 +162,23 @@ class ServiceVersionsTest {
         }
     }
 
+    /** The new code would read the old state in its own format, and never migrate it. */
+    @Test
+    void aVersionCannotBeRaisedOrLoweredByEditingTheFile() {
+        for (int version = 0; version <= 1; version++) {
+            try (TestCluster cluster = TestCluster.of(Cents::new)
+                    .versions(new Versions(2, version))
+                    .open()) {
+                cluster.stop(1);
+                ClusterConfig edited = cluster.config().withVersions(new Versions(2, 1 - version));
+
+                assertThatThrownBy(() -> cluster.start(1, new Cents(), builder -> builder.cluster(edited)))
+                        .hasMessageContainingAll("store is in service version " + version, "Undo the edit");
+                cluster.start(1);
+            }
+        }
+    }
+
     private static List<Identity> signers(TestCluster cluster) {
         try {
             return cluster.folder().signers(cluster.config());

@@ -35,9 +35,6 @@ import java.util.stream.Stream;
  * before {@link #begin}. {@link #keep} may be called by one thread while another calls the other methods.
  */
 final class DurableState implements Closeable {
-    /** Marks the store of a new replica as used. */
-    private static final String BEGUN = "begun";
-
     /** A counter of the USIG that the log has reached: generation and counter. */
     private static final String USIG = "usig";
 
@@ -112,7 +109,7 @@ final class DurableState implements Closeable {
     void begin(ClusterConfig config) throws StoreException {
         List<LogEntry> cells = new ArrayList<>();
         if (first) {
-            cells.add(new LogEntry.Cell(BEGUN, Bytes.EMPTY));
+            cells.add(EpochCells.begun(config));
         } else if (amnesic && found.condition() != Condition.REJOINING) {
             store.startOver();
             found.cells().forEach((name, value) -> {

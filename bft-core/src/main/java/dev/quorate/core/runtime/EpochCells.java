@@ -32,12 +32,15 @@ final class EpochCells {
     /** What the current renewal changes in the configuration: its number, where the epoch began, and the {@link Renewal}. */
     private static final String RENEWED = "renewed";
 
+    /** Marks the store of a new replica as used. It holds the version of the service at that time, or nothing for version 0. */
+    private static final String BEGUN = "begun";
+
     private EpochCells() {}
 
     /**
      * The membership in the later of two epochs: that of the cells, and that of {@code given}.
      *
-     * @throws ConfigException if both are the same epoch, and {@code given} was edited
+     * @throws ConfigException if {@code given} was edited in a way that the store rules out
      */
     static Membership read(Map<String, Bytes> cells, ClusterConfig given, ReplicaId id) {
         Handovers handovers = Handovers.NONE;
@@ -54,8 +57,36 @@ final class EpochCells {
         if (!renewed.isEmpty()) {
             stored = renewed(stored, renewed.unsafeBuffer());
         }
-        requireUnedited(given, stored);
+        if (given.epoch().number() == stored.epoch().number()) {
+            requireServiceVersion(
+                    given,
+                    changed.isEmpty()
+                            ? firstServiceVersion(cells, given)
+                            : stored.versions().service());
+        }
+        // Without that HANDOVER, the store has only what an earlier file said, and that file may be the wrong one.
+        if (handovers.hasChangeTo(stored.epoch())) {
+            requireUnedited(given, stored);
+        }
         return new Membership(given, id, false, handovers).in(later(given, stored));
+    }
+
+    private static int firstServiceVersion(Map<String, Bytes> cells, ClusterConfig given) {
+        Bytes begun = cells.get(BEGUN);
+        if (begun == null || given.epoch().number() > 0) {
+            return given.versions().service();
+        }
+        return begun.isEmpty() ? 0 : begun.unsafeBuffer().getInt();
+    }
+
+    /** The service would read its state in the wrong format, and never migrate it. */
+    private static void requireServiceVersion(ClusterConfig given, int stored) {
+        if (given.versions().service() != stored) {
+            throw new ConfigException(
+                    "the configuration has service version " + given.versions().service()
+                            + ", but the store is in service version " + stored
+                            + ". Undo the edit: only a change of the running cluster raises the version");
+        }
     }
 
     /** Other addresses are fine: that is how a whole cluster moves to another network. */
@@ -92,6 +123,18 @@ final class EpochCells {
     /** Whether a cell holds a HANDOVER. It is signed, and so stays true when the other records are lost. */
     static boolean isHandover(String name) {
         return name.startsWith(HANDOVER) || name.startsWith(RENEWAL);
+    }
+
+    /** The cell of a replica that starts for the first time. */
+    static LogEntry begun(ClusterConfig config) {
+        int version = config.versions().service();
+        return new LogEntry.Cell(
+                BEGUN,
+                version == 0
+                        ? Bytes.EMPTY
+                        : Bytes.wrap(ByteBuffer.allocate(Integer.BYTES)
+                                .putInt(version)
+                                .array()));
     }
 
     /** The cells of a replica that starts in the epoch of {@code config}. */

@@ -117,6 +117,11 @@ public final class Handovers {
         return frames;
     }
 
+    /** Whether it has the change that led to the configuration of this epoch. */
+    boolean hasChangeTo(Epoch epoch) {
+        return before(epoch.number()).isPresent();
+    }
+
     /** The handover with which the epoch of this code began. */
     private Optional<Ended> before(long epoch) {
         int number = (int) epoch;
