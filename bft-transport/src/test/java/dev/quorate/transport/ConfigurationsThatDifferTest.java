@@ -81,6 +81,23 @@ class ConfigurationsThatDifferTest {
         }
     }
 
+    /** Its store has the wrong file, and nothing that shows what the cluster agreed on. */
+    @Test
+    void aReplicaThatWasFirstStartedWithAnEditedFileTakesTheRightOne() {
+        try (TestCluster cluster = TestCluster.of(Counter::new).open()) {
+            cluster.stop(2);
+            ClusterConfig inForce = cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 16));
+            ClusterConfig edited = inForce.withLimits(inForce.limits().with(Limit.SESSIONS_PER_CLIENT, 1));
+            cluster.start(2, new Counter(), builder -> builder.cluster(edited));
+            cluster.stop(2);
+
+            cluster.start(2, new Counter(), builder -> builder.cluster(inForce));
+
+            cluster.kill(0);
+            assertThat(add(cluster)).isEqualTo(1);
+        }
+    }
+
     private static TestCluster without(int removed, Protocol protocol) {
         TestCluster cluster = TestCluster.of(Counter::new)
                 .protocol(protocol)
@@ -120,6 +137,27 @@ class ConfigurationsThatDifferTest {
 
             cluster.await("it to stop", old::isRemoved);
             assertThat(add(cluster)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void twoRemovedReplicasDoNotKeepEachOtherRunning() throws IOException {
+        try (TestCluster cluster = TestCluster.of(Counter::new)
+                .protocol(Protocol.MINBFT)
+                .replicas(5)
+                .limit(Limit.STATUS_INTERVAL, 20)
+                .open()) {
+            ClusterConfig before = cluster.config();
+            cluster.kill(3);
+            cluster.kill(4);
+            cluster.change(change -> change.removeReplica(new ReplicaId(4)).removeReplica(new ReplicaId(3)));
+            add(cluster);
+            cluster.awaitCaughtUp();
+            Files.writeString(cluster.folder().configFile(), before.toYaml());
+
+            List<Replica> old = List.of(cluster.start(3), cluster.start(4));
+
+            cluster.await("both to stop", () -> old.stream().allMatch(Replica::isRemoved));
         }
     }
 

@@ -9,12 +9,12 @@ import dev.quorate.transport.channel.Dialers;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.Verdict;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
- * Finds out whether the cluster went on without this replica while it was away. A replica that has had no peer for a while asks all
- * of them. It believes f+1 that are in a later epoch and refuse its key: one of them is correct. Thread-safe.
+ * Finds out whether the cluster went on without this replica while it was away. A replica that has missed more than f peers for a
+ * while asks all of them. It believes f+1 that are in a later epoch and refuse its key: one of them is correct. Thread-safe.
  */
 final class RemovalWatch {
     /** What f+1 peers say. */
@@ -34,11 +34,11 @@ final class RemovalWatch {
     private final ReplicaId self;
     private final ReplicaChannels channels;
     private final ChannelSetup asking;
-    private final BooleanSupplier hasPeer;
+    private final IntSupplier connectedPeers;
     private final Consumer<Finding> found;
 
     private Dialers questions = Dialers.NONE;
-    private int roundsAlone;
+    private int roundsCutOff;
     private boolean closed;
 
     RemovalWatch(
@@ -46,13 +46,13 @@ final class RemovalWatch {
             ReplicaId self,
             ReplicaChannels channels,
             ChannelSetup setup,
-            BooleanSupplier hasPeer,
+            IntSupplier connectedPeers,
             Consumer<Finding> found) {
         this.config = config;
         this.self = self;
         this.channels = channels;
         this.asking = setup.asking();
-        this.hasPeer = hasPeer;
+        this.connectedPeers = connectedPeers;
         this.found = found;
     }
 
@@ -74,10 +74,10 @@ final class RemovalWatch {
         if (closed) {
             return List.of();
         }
-        if (hasPeer.getAsBoolean() || channels.isIsolated()) {
-            roundsAlone = 0;
+        if (config.n() - 1 - connectedPeers.getAsInt() <= config.f() || channels.isIsolated()) {
+            roundsCutOff = 0;
             endQuestions();
-        } else if (roundsAlone < ROUNDS_BEFORE_ASKING && ++roundsAlone == ROUNDS_BEFORE_ASKING) {
+        } else if (roundsCutOff < ROUNDS_BEFORE_ASKING && ++roundsCutOff == ROUNDS_BEFORE_ASKING) {
             questions = Dialers.NONE.goOn(
                     asking,
                     config.replicas().stream()

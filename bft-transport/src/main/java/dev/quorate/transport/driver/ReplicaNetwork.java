@@ -112,11 +112,13 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 traffic,
                 channels.tlsTasks(),
                 this);
-        this.removal = new RemovalWatch(config, core.id(), channels, setup, this::hasPeer, dismissed);
+        this.removal = new RemovalWatch(config, core.id(), channels, setup, this::connectedPeers, dismissed);
     }
 
-    private boolean hasPeer() {
-        return IntStream.range(0, replicas.length()).anyMatch(id -> replicas.get(id) != null);
+    private int connectedPeers() {
+        return (int) IntStream.range(0, replicas.length())
+                .filter(id -> replicas.get(id) != null)
+                .count();
     }
 
     /** Connects to the other replicas, unless this one has already stopped. */

@@ -66,7 +66,7 @@ final class ServiceThread {
 
     private volatile boolean stopped;
 
-    /** When the current step began; {@link #IDLE} if there is none, or if it installs a state, which may take any time. */
+    /** When the current step began; {@link #IDLE} if there is none, or if it installs or migrates a state, which may take any time. */
     private volatile long stepBeganNanos = IDLE;
 
     /**
@@ -143,6 +143,9 @@ final class ServiceThread {
         } else if (effect instanceof Effect.InstallState install) {
             done.accept(install(install));
         } else {
+            if (effect instanceof Effect.Execute batch && batch.migration().isPresent()) {
+                stepBeganNanos = IDLE;
+            }
             done.accept(service.call(effect, done));
         }
     }

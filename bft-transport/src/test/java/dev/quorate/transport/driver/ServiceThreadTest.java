@@ -4,7 +4,10 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limits;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -153,6 +157,41 @@ class ServiceThreadTest {
         assertThat(failures.get(0)).hasMessage("a test says so");
         assertThat(done).isEmpty();
         failing.stop();
+    }
+
+    /** A probe would have the slower replicas restarted again and again, and no quorum would ever finish. */
+    @Test
+    void aMigrationMayTakeAnyTime() {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        MapService slow = new MapService() {
+            @Override
+            protected byte[] execute(Operation operation, StateMap state) {
+                return new byte[0];
+            }
+
+            @Override
+            public int newestServiceVersion() {
+                return 1;
+            }
+
+            @Override
+            protected void migrateToVersion(int version, StateMap state) {
+                begun.complete(null);
+                mayEnd.join();
+            }
+        };
+        ServiceThread migrating = new ServiceThread(
+                "migrating", new ServiceRunner(slow, Limits.defaults()), (at, image) -> {}, failures::add);
+        migrating.start();
+        migrating.carryOut(new Effect.Execute(seq(1), List.of(), OptionalInt.of(1)), done::add);
+        begun.join();
+
+        long busyNanos = migrating.busyNanos();
+
+        mayEnd.complete(null);
+        migrating.stop();
+        assertThat(busyNanos).isZero();
     }
 
     /** Notes what is kept. */
