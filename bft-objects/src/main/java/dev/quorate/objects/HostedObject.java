@@ -63,8 +63,13 @@ final class HostedObject {
         return signatures;
     }
 
-    boolean hasOnlyStoredFields() {
-        return fields.isEmpty() && !stored.isEmpty();
+    /** Whether a version of the service has it. */
+    boolean existsIn(int version) {
+        return signatures.stream().mapToInt(Signature::since).min().orElse(0) <= version;
+    }
+
+    boolean hasOnlyStoredFields(int version) {
+        return fields.isEmptyIn(version) && !stored.isEmpty();
     }
 
     StateFields fields() {
@@ -111,7 +116,11 @@ final class HostedObject {
     /** Lets the object convert its state, if it does. {@link #keep()} must follow. */
     void migrate(int version) throws Exception {
         undoFastReads();
-        if (state.object() instanceof Migrating object) {
+        if (state.growsIn(version)) {
+            // A replica that was restored lacks what earlier calls wrote to the new fields.
+            state = state.moveTo(bound(), version - 1);
+        }
+        if (existsIn(version) && state.object() instanceof Migrating object) {
             object.migrateToVersion(version);
         }
     }

@@ -86,9 +86,14 @@ final class HostedObjects {
     }
 
     /** The objects that can have existed when a call of the first format was logged. */
-    private List<String> namesOfPlainObjects() {
+    private List<String> namesOfPlainObjects(int version) {
+        return namesIn(version, false);
+    }
+
+    /** Adding an object with only stored fields must not change the digests of a service that has never written to its map. */
+    private List<String> namesIn(int version, boolean withMap) {
         return objects.values().stream()
-                .filter(object -> !object.hasOnlyStoredFields())
+                .filter(object -> object.existsIn(version) && (withMap || !object.hasOnlyStoredFields(version)))
                 .map(HostedObject::name)
                 .toList();
     }
@@ -217,17 +222,15 @@ final class HostedObjects {
 
     StateView freeze() throws IOException {
         long changed = lastChanged.value();
-        SortedMap<String, StateView> views = new TreeMap<>();
-        if (isMapInUse) {
-            views.put(MAP_IN_USE, out -> {});
-        }
-        for (HostedObject object : objects.values()) {
-            // Adding such an object to a service of an earlier release must not change the digests of its checkpoints.
-            if (isMapInUse || !object.hasOnlyStoredFields()) {
-                views.put(object.name(), object.freeze());
-            }
-        }
+        boolean withMap = isMapInUse;
+        SortedMap<String, StateView> all = new TreeMap<>();
+        objects.forEach((name, object) -> all.put(name, object.freeze()));
         return out -> {
+            SortedMap<String, StateView> views = new TreeMap<>();
+            namesIn(out.serviceVersion(), withMap).forEach(name -> views.put(name, all.get(name)));
+            if (withMap) {
+                views.put(MAP_IN_USE, nothing -> {});
+            }
             out.writeLong(changed);
             out.writeInt(views.size());
             for (Map.Entry<String, StateView> view : views.entrySet()) {

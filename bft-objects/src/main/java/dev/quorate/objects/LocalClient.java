@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A client for unit tests. It calls one service in this process, with no cluster and no store. Calls are encoded, checked and rolled
- * back as in a cluster, and watches work. Proofs need a cluster. Thread-safe.
+ * back as in a cluster, and watches work. The service runs in its newest version. Proofs need a
+ * cluster. Thread-safe.
  *
  * <pre>{@code
  * LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
@@ -94,13 +95,17 @@ public final class LocalClient implements BftClient {
     private Operation agree(Bytes operation) throws Exception {
         Bytes seed = Bytes.wrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(host.position.value()).array());
-        Operation proposed =
-                new Operation(self, host.position, operation, new AgreedValues(host.now, seed, Bytes.EMPTY), 0);
+        Operation proposed = operation(operation, new AgreedValues(host.now, seed, Bytes.EMPTY));
         if (!(host.service instanceof PredictingService predicting)) {
             return proposed;
         }
         Bytes prediction = Bytes.copyOf(predicting.predict(List.of(proposed)));
-        return new Operation(self, host.position, operation, new AgreedValues(host.now, seed, prediction), 0);
+        return operation(operation, new AgreedValues(host.now, seed, prediction));
+    }
+
+    private Operation operation(Bytes bytes, AgreedValues agreed) {
+        return new Operation(self, host.position, bytes, agreed, 0)
+                .withServiceVersion(host.service.newestServiceVersion());
     }
 
     private static <T> CompletableFuture<T> answer(Callable<T> question) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 
 /** The methods of a service. Finds the one that a client calls, also if the client has an earlier version of it. */
 final class Methods {
@@ -26,7 +26,8 @@ final class Methods {
     /** By how many characters a client's description may exceed the longest of this version. Parsing it takes the service's thread. */
     private static final int MAX_SURPLUS = 16 << 10;
 
-    private final Supplier<List<String>> objects;
+    private final IntFunction<List<String>> objects;
+    private final int version;
     private final SortedMap<Long, Signature> byId = new TreeMap<>();
     private final SortedMap<String, Signature> byDescription = new TreeMap<>();
 
@@ -38,8 +39,13 @@ final class Methods {
     /** A method, and how to read the arguments of an earlier version of it. */
     private record Match(Signature signature, List<Decoder<Object>> parameters, String resultShape) {}
 
-    /** @param objects the names that a refusal of the first format lists */
-    Methods(Supplier<List<String>> objects) {
+    /** @param objects the names that a refusal of the first format lists, in a version of the service */
+    Methods(IntFunction<List<String>> objects) {
+        this(objects, Integer.MAX_VALUE);
+    }
+
+    private Methods(IntFunction<List<String>> objects, int version) {
+        this.version = version;
         this.objects = objects;
     }
 
@@ -56,7 +62,7 @@ final class Methods {
     /** Those that exist in a version of the service. */
     Methods in(int version) {
         return byVersion.computeIfAbsent(version, unused -> {
-            Methods existing = new Methods(objects);
+            Methods existing = new Methods(objects, version);
             byId.values().stream()
                     .filter(signature -> signature.since() <= version)
                     .forEach(existing::add);
@@ -105,7 +111,7 @@ final class Methods {
         Signature signature = byId.get(id);
         if (signature == null) {
             throw new OperationRefusedException("The replicas have no such method. They have "
-                    + String.join(", ", objects.get()) + ", perhaps in another version than this client");
+                    + String.join(", ", objects.apply(version)) + ", perhaps in another version than this client");
         }
         try {
             Object[] arguments = arguments(signature.parameters(), in);

@@ -107,7 +107,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     /**
      * Says which {@linkplain ReplicatedService#newestServiceVersion versions} this code can run; by default only 0. Objects find the
-     * one in force in {@link Agreed#serviceVersion}, mark new methods with {@link dev.quorate.objects.evolution.SinceVersion}, and
+     * one in force in {@link Agreed#serviceVersion}, mark new methods and fields with {@link dev.quorate.objects.evolution.SinceVersion}, and
      * convert their state by implementing {@link dev.quorate.objects.evolution.Migrating}.
      */
     public ObjectService serviceVersions(int oldest, int newest) {

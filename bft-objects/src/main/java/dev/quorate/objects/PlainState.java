@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * An object, and what its plain fields held when the last call had succeeded.
@@ -154,12 +155,38 @@ final class PlainState {
         return state;
     }
 
+    /**
+     * Gives a new object what a snapshot of the last good state holds in a version. Later fields keep their initial values. This
+     * object must be given up.
+     */
+    PlainState moveTo(Object fresh, int version) {
+        Map<String, Stored> kept = new TreeMap<>();
+        for (int i : fieldsIn(version)) {
+            kept.put(
+                    fields.get(i).name(),
+                    new Stored(saved[i].contents().repaired().elements(), false));
+        }
+        return of(fields, fresh, kept);
+    }
+
+    /** Whether a version of the service adds a field. */
+    boolean growsIn(int version) {
+        return fields.stream().anyMatch(field -> field.since() == version);
+    }
+
+    private int[] fieldsIn(int version) {
+        return IntStream.range(0, fields.size())
+                .filter(i -> fields.get(i).since() <= version)
+                .toArray();
+    }
+
     /** The last good state, to be written on any thread: of each field its name, its type and what it holds. */
     StateView freeze() {
         Saved[] frozen = saved;
         return out -> {
-            out.writeInt(frozen.length);
-            for (int i = 0; i < frozen.length; i++) {
+            int[] written = fieldsIn(out.serviceVersion());
+            out.writeInt(written.length);
+            for (int i : written) {
                 StateField field = fields.get(i);
                 out.writeString(field.name());
                 out.writeString(field.shape());

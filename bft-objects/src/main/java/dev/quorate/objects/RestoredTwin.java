@@ -72,10 +72,11 @@ final class RestoredTwin {
             restored = services.get();
         }
         ByteArrayOutputStream before = new ByteArrayOutputStream();
-        live.snapshot(new SnapshotWriter(before));
+        live.snapshot(new SnapshotWriter(before, operation.serviceVersion()));
         Outcome expected = Outcome.of(() -> live.transact(operation));
         Outcome actual = HashOrders.varied(() -> {
-            restored.restore(new SnapshotReader(new ByteArrayInputStream(before.toByteArray())));
+            restored.restore(
+                    new SnapshotReader(new ByteArrayInputStream(before.toByteArray()), operation.serviceVersion()));
             return Outcome.of(() -> restored.transact(operation));
         });
         Optional<Call> call = live.objects().call(operation.bytes());

@@ -13,6 +13,7 @@ import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.evolution.SinceVersion;
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
@@ -58,8 +59,13 @@ final class Signature {
 
     /** The first version of the service that has it. */
     int since() {
-        return method.isAnnotationPresent(SinceVersion.class)
-                ? method.getAnnotation(SinceVersion.class).value()
+        return since(method);
+    }
+
+    /** The first version of the service that has a method or a field. */
+    static int since(AnnotatedElement member) {
+        return member.isAnnotationPresent(SinceVersion.class)
+                ? member.getAnnotation(SinceVersion.class).value()
                 : 0;
     }
 

@@ -47,6 +47,11 @@ sealed interface StateField permits ValueField, ContainerField {
         return Names.of(field());
     }
 
+    /** The first version of the service that has it. */
+    default int since() {
+        return Signature.since(field());
+    }
+
     /** Names it in messages. */
     default String label() {
         return field().getDeclaringClass().getSimpleName() + "." + field().getName();

@@ -59,8 +59,9 @@ final class StateFields {
         }
     }
 
-    boolean isEmpty() {
-        return fields.isEmpty();
+    /** Whether a version of the service has none of them. */
+    boolean isEmptyIn(int version) {
+        return fields.values().stream().allMatch(field -> field.since() > version);
     }
 
     private void add(StateField field, Object example, Object other) {

@@ -7,13 +7,21 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a replicated interface that exists from a version of the service on. While an earlier version is in force, replicas
- * refuse its calls exactly as the code without this method does. So old and new code can run side by side.
+ * Marks what exists only from a version of the service on. While an earlier version is in force, replicas act exactly as the code
+ * without it does. So old and new code can run side by side.
+ *
+ * <ul>
+ *   <li>A method of a replicated interface: its calls are refused until then.
+ *   <li>A plain field: it is in no snapshot until then, and has its initial value when the migration to its version begins.
+ *   <li>A new object needs the mark on all methods of its interface. It exists from the first of their versions on.
+ * </ul>
+ *
+ * <p>A new stored collection needs no mark, because it leaves no trace until it is written.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.FIELD})
 public @interface SinceVersion {
-    /** The first version that has the method. */
+    /** The first version that has it. */
     int value();
 }
