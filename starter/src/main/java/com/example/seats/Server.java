@@ -44,7 +44,7 @@ public final class Server {
             if (replica.isRemoved()) {
                 exit(REMOVED, "this replica was removed from the cluster");
             }
-            exit(FAILED, "this replica has stopped; the log says why");
+            System.exit(FAILED); // The log says why it has stopped.
         } catch (ConfigException | IllegalArgumentException e) {
             exit(MISTAKE, e.getMessage());
         } catch (IOException e) {
