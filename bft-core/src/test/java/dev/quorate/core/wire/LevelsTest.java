@@ -1,0 +1,192 @@
+package dev.quorate.core.wire;
+
+import static dev.quorate.core.wire.WireFixture.messages;
+import static dev.quorate.core.wire.WireFixture.seal;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Renewal;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SignedChange;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.execution.ServiceRunner;
+import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Ties the level to the formats. Replicas of two releases run side by side, so whatever they exchange, hash or store must be the
+ * same in both. Each file {@code level-N.txt} lists what level N has added, one fact in a line.
+ */
+class LevelsTest {
+    private static final Path LEVELS = Path.of("src/test/resources/levels");
+    private static final SequenceNumber AT = new SequenceNumber(64);
+
+    /** The SHA-256 of each level's lines, from level 1 on. A level that was released never changes. */
+    private static final List<String> SEALED = List.of(
+            "5701d871934ac05fe2dcba07739cca5d95878dbf2355e0a32b75abbe47c72a6c",
+            "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52");
+
+    private static final String ADVICE =
+            "A format has changed, and a cluster of two releases would break. Keep the old format,"
+                    + " and use the new one only from a new level on: see 'a level' in CONTRIBUTING.md. The present facts are in"
+                    + " target/formats.txt";
+
+    @Test
+    void everyFormatBelongsToALevel() throws IOException {
+        SortedSet<String> present = new TreeSet<>();
+        Stream.of(fields(), frames(), limits(), configurations(), states()).forEach(present::addAll);
+        Files.write(Path.of("target/formats.txt"), present);
+
+        List<String> listed = new ArrayList<>();
+        for (int level = 1; level <= Versions.newestLevel(); level++) {
+            listed.addAll(lines(level));
+        }
+        assertThat(present).as(ADVICE).containsExactlyInAnyOrderElementsOf(listed);
+    }
+
+    @Test
+    void noLevelIsEdited() throws IOException {
+        List<String> digests = new ArrayList<>();
+        for (int level = 1; level <= Versions.newestLevel(); level++) {
+            digests.add(Digest.sha256(String.join("\n", lines(level)).getBytes(StandardCharsets.UTF_8))
+                    .toHex());
+        }
+        assertThat(digests).as(ADVICE).isEqualTo(SEALED);
+    }
+
+    @Test
+    void aReleaseSpeaksItsOwnLevelAndTheOneBefore() {
+        assertThat(Versions.oldestLevel()).isLessThan(Versions.newestLevel());
+    }
+
+    private static List<String> lines(int level) throws IOException {
+        return Files.readAllLines(LEVELS.resolve("level-" + level + ".txt"));
+    }
+
+    private static List<String> fields() throws IOException {
+        String schema =
+                Files.readString(Path.of("src/main/protobuf/quorate.proto")).replaceAll("//.*", "");
+        List<String> facts = new ArrayList<>();
+        for (Matcher message = Pattern.compile("message (\\w+) \\{([^}]*)}").matcher(schema); message.find(); ) {
+            String name = message.group(1);
+            message.group(2)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .forEach(line -> facts.add("field " + name + ": " + line.strip()));
+        }
+        return facts;
+    }
+
+    private static List<String> frames() {
+        return messages().stream()
+                .map(message -> "message " + message.type() + ": code "
+                        + message.type().code() + ", proof " + message.type().proof() + ", sample "
+                        + Digest.sha256(seal(message).frame()).toHex())
+                .toList();
+    }
+
+    /** A file names only the limits that differ from the defaults. */
+    private static List<String> limits() {
+        List<String> facts = new ArrayList<>();
+        for (Limit limit : Limit.values()) {
+            facts.add("limit " + limit.configName() + ": " + limit.defaultValue() + ", from " + limit.min() + " to "
+                    + limit.max());
+        }
+        facts.add("limit of the map: "
+                + List.of(
+                        StateMap.MAX_KEY_BYTES,
+                        StateMap.MAX_VALUE_BYTES,
+                        StateMap.MAX_WRITES,
+                        StateMap.MAX_WRITE_BYTES));
+        facts.add("limit of a change: " + SignedChange.MAX_CONFIGURATION_BYTES);
+        facts.add("portion of results: " + ServiceRunner.PORTION_BYTES);
+        return facts;
+    }
+
+    private static List<String> configurations() {
+        List<String> facts = new ArrayList<>();
+        for (Protocol protocol : Protocol.values()) {
+            TestCluster keys = TestCluster.of(protocol, 4, 2, Limits.defaults().with(Limit.PIPELINE_DEPTH, 4));
+            ClusterConfig first = keys.renewedAt(AT).config();
+            ClusterConfig second = ClusterChange.of(first.withVersions(new Versions(2, 0)))
+                    .raiseServiceVersion()
+                    .mayBackUp(new ClientId(1), true)
+                    .next();
+            for (ClusterConfig config : List.of(first, second)) {
+                String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
+                facts.add("configuration of " + protocol + " at level "
+                        + config.versions().level() + ": fingerprint "
+                        + config.fingerprint().toHex() + ", file "
+                        + Digest.sha256(settings.getBytes(StandardCharsets.UTF_8))
+                                .toHex());
+            }
+            facts.add("renewal of " + protocol + ": "
+                    + Digest.sha256(Renewal.of(first).encode()).toHex());
+        }
+        return facts;
+    }
+
+    /** A state with all its parts: an epoch's end, a rejoin, sessions, a small and a large result, and a map of several nodes. */
+    private static List<String> states() throws IOException {
+        SessionTable sessions = new SessionTable(Limits.defaults());
+        List<RequestId> requests = List.of(new RequestId(new ClientId(1), 7, 1), new RequestId(new ClientId(1), 7, 2));
+        requests.forEach(request -> sessions.schedule(request, AT));
+        sessions.complete(AT, requests, List.of(Result.refused(Bytes.EMPTY), Result.ok(Bytes.wrap(new byte[100_000]))));
+        Bookkeeping.Head head = new Bookkeeping.Head(
+                1234,
+                Optional.of(new Bookkeeping.End(1, AT, Bytes.wrap(new byte[3]))),
+                new TreeMap<>(Map.of(2, AT)),
+                Bytes.EMPTY);
+
+        ServiceRunner runner = new ServiceRunner(new Filling(), Limits.defaults());
+        runner.execute(new Effect.Execute(AT, List.of(new Operation(new ClientId(1), AT, Bytes.EMPTY))), first -> {});
+        ServiceRunner.PendingSnapshot snapshot =
+                runner.takeSnapshot(new Effect.TakeSnapshot(AT, Bookkeeping.of(head, sessions)));
+        snapshot.storeMap();
+        return List.of("state: " + snapshot.write().image().root(AT).toHex());
+    }
+
+    /** Its entries also pin the random numbers that operations get. */
+    private static final class Filling extends MapService {
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) {
+            RandomGenerator random = operation.random();
+            for (int entry = 0; entry < 1000; entry++) {
+                byte[] key = new byte[16];
+                random.nextBytes(key);
+                state.put(Bytes.wrap(key), Bytes.wrap(new byte[entry % 100 == 0 ? 20_000 : 50]));
+            }
+            return new byte[0];
+        }
+    }
+}
