@@ -11,6 +11,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SignedChange;
@@ -61,7 +62,8 @@ class ChangeOptions {
             paramLabel = "SECONDS",
             defaultValue = "60",
             converter = Seconds.class,
-            description = "How long to wait for replicas, before the change and after it (default: ${DEFAULT-VALUE}).")
+            description =
+                    "How long to wait for replicas, before, during and after the change (default: ${DEFAULT-VALUE}).")
     private Duration wait;
 
     /** For the commands that can replace a replica, or lock somebody out. */
@@ -125,7 +127,7 @@ class ChangeOptions {
             }
             requireSignatures(spec, inForce, signed, file);
             try {
-                return carryOut(spec, client, pending, signed);
+                return carryOut(spec, pending, signed);
             } catch (InvocationException e) {
                 if (e.reason() == Reason.REFUSED) {
                     pending.discard();
@@ -150,7 +152,7 @@ class ChangeOptions {
                 return pending.inForce();
             }
             requireSignatures(spec, pending.inForce(), signed, file);
-            return carryOut(spec, client, pending, signed);
+            return carryOut(spec, pending, signed);
         }
     }
 
@@ -211,24 +213,32 @@ class ChangeOptions {
         }
     }
 
-    private ClusterConfig carryOut(CommandSpec spec, BftClient client, PendingChange pending, SignedChange signed)
+    private ClusterConfig carryOut(CommandSpec spec, PendingChange pending, SignedChange signed)
             throws IOException, InterruptedException {
         ClusterConfig before = pending.inForce();
-        ClusterConfig next = submit(spec, client, signed);
-        PrintWriter out = spec.commandLine().getOut();
-        ChangePreflight preflight = new ChangePreflight(before, next);
-        if (preflight.admitsOthers(folder())) {
-            out.println("fingerprint: " + Fingerprint.of(next, key.path()));
-            out.println("a party with a card needs it to join, and "
-                    + Text.escape(String.join(" and ", Fingerprint.files(key.path()))));
+        // A client of its own, because a change must not be based on a configuration with this timeout.
+        try (BftClient client = key.connect(withTimeout(before))) {
+            ClusterConfig next = submit(spec, client, signed);
+            PrintWriter out = spec.commandLine().getOut();
+            ChangePreflight preflight = new ChangePreflight(before, next);
+            if (preflight.admitsOthers(folder())) {
+                out.println("a party that joins by its card needs "
+                        + Text.escape(String.join(" and ", Fingerprint.files(key.path()))) + ", and the fingerprint "
+                        + Fingerprint.of(next, key.path()));
+            }
+            if (preflight.keepsClient(folder(), key.client(before))) {
+                new ChangeOutcome(before, next, pending.answers().keySet()).await(client, new Waiting(spec, wait));
+            } else {
+                out.println(
+                        "this folder's client has lost access, so check with 'status' elsewhere that all replicas answer");
+            }
+            return next;
         }
-        if (preflight.keepsClient(folder(), key.client(before))) {
-            new ChangeOutcome(before, next, pending.answers().keySet()).await(client, new Waiting(spec, wait));
-        } else {
-            out.println(
-                    "this folder's client has lost access, so check with 'status' elsewhere that all replicas answer");
-        }
-        return next;
+    }
+
+    private ClusterConfig withTimeout(ClusterConfig config) {
+        int millis = (int) Math.max(wait.toMillis(), config.limits().get(Limit.CLIENT_TIMEOUT));
+        return config.withLimits(config.limits().with(Limit.CLIENT_TIMEOUT, millis));
     }
 
     private ClusterConfig submit(CommandSpec spec, BftClient client, SignedChange signed)

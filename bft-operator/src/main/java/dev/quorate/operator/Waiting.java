@@ -10,6 +10,7 @@ final class Waiting {
 
     private final Progress progress;
     private final long deadline;
+    private String shown = "";
 
     Waiting(CommandSpec spec, Duration longest) {
         this.deadline = System.nanoTime() + longest.toNanos();
@@ -21,12 +22,16 @@ final class Waiting {
         if (System.nanoTime() - deadline >= 0) {
             return false;
         }
-        progress.say("waiting: " + reason);
+        if (!reason.equals(shown)) {
+            shown = reason;
+            progress.say("waiting: " + reason);
+        }
         Thread.sleep(PAUSE_MILLIS);
         return true;
     }
 
     void end() {
+        shown = "";
         progress.end();
     }
 }

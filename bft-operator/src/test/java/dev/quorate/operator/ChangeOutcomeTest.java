@@ -7,15 +7,21 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaFiles;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.testing.Patience;
+import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +59,66 @@ class ChangeOutcomeTest {
                     .isEqualTo(before.replicas().subList(1, 4));
             cluster.client(0).invoke(new byte[0]).get();
         }
+    }
+
+    /** The procedure of docs/guides/changing.md. */
+    @Test
+    @Tag("long")
+    void aReplicaThatLostItsUsigGetsAnotherOne(@TempDir Path away) throws Exception {
+        try (TestCluster cluster = TestCluster.of(Nothing::new)
+                .protocol(Protocol.MINBFT)
+                .clients(1)
+                .open()) {
+            ClusterFolder folder = cluster.folder();
+            cluster.client(0).invoke(new byte[0]).get();
+            cluster.stop(2);
+            Files.move(folder.storeDirectory(2), away.resolve("store"));
+            Files.move(folder.usigDirectory(2), away.resolve("usig"));
+            UsigConfig usigs = folder.config().usig().orElseThrow();
+            UsigIdentity made = UsigProvider.named(usigs.provider())
+                    .init(new UsigContext(folder.usigDirectory(2), usigs.settings()), 1);
+            String dir = folder.path().toString();
+            assertThat(terminal.expect(
+                            2,
+                            "members",
+                            "usig",
+                            dir,
+                            "2",
+                            usigs.identities().get(2).encode().toHex()))
+                    .contains("--epoch 1");
+
+            startWhileItWaits(
+                    cluster, "members", "usig", dir, "2", made.encode().toHex());
+        }
+    }
+
+    /** The procedure of docs/guides/changing.md. */
+    @Test
+    @Tag("long")
+    void aStoppedReplicaMovesWithItsData() throws Exception {
+        try (TestCluster cluster = TestCluster.of(Nothing::new)
+                .protocol(Protocol.MINBFT)
+                .clients(1)
+                .open()) {
+            cluster.client(0).invoke(new byte[0]).get();
+            cluster.stop(2);
+
+            startWhileItWaits(
+                    cluster, "members", "move", cluster.folder().path().toString(), "2", Ports.address());
+        }
+    }
+
+    /** Starts replica 2 when the command asks for it, and requires that the cluster can then do without another one. */
+    private void startWhileItWaits(TestCluster cluster, String... command) throws Exception {
+        CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(() -> terminal.run(command));
+        Patience.eventually()
+                .until(() -> exitCode.isDone() || terminal.out().toString().contains("new epoch from replica 2"));
+        assertThat(exitCode).as(terminal.out().toString()).isNotDone();
+        cluster.start(2);
+        assertThat(exitCode.get()).as(terminal.out().toString()).isZero();
+        Patience.eventually().until(() -> cluster.replica(2).status().health().isReady());
+        cluster.stop(0);
+        cluster.client(0).invoke(new byte[0]).get();
     }
 
     @Test
