@@ -78,7 +78,7 @@ class MonitoringFilesTest {
 
     /** What is in backticks in the first column of the tables in a section of the guide. */
     private static List<String> listed(String heading) throws IOException {
-        String section = read(GUIDE).split("\n## " + heading + "\n")[1].split("\n## ")[0];
+        String section = read(GUIDE).split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
         return find("`([^`]+)`", String.join("\n", find("^\\| (`.*?) \\|", section)));
     }
 

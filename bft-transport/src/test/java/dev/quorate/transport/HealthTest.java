@@ -21,6 +21,7 @@ import dev.quorate.testing.Patience;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -118,7 +119,7 @@ class HealthTest {
             CompletableFuture<byte[]> request = client.invoke(new byte[1]);
             do {
                 seen.add(health().state());
-                Thread.yield();
+                LockSupport.parkNanos(1_000_000);
             } while (!request.isDone());
         }
         changes.join();
