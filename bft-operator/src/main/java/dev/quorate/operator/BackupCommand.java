@@ -4,6 +4,7 @@ import dev.quorate.core.Backup;
 import dev.quorate.core.BackupListener;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.backup.BackupHead;
@@ -46,10 +47,16 @@ public final class BackupCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "FILE", description = "The file to write. It must not exist.")
     private Path file;
 
+    @Mixin
+    private StoppedStores stores;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         ClusterConfig config = key.config(spec);
         SortedMap<String, Bytes> settings = settings();
+        if (stores.isWanted()) {
+            return stores.backUp(spec, new ClusterFolder(key.path()), settings, file);
+        }
         Progress progress = new Progress(spec);
         Backup backup;
         try {

@@ -1,8 +1,10 @@
 package dev.quorate.operator;
 
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.transport.HostNames;
 import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -52,7 +54,9 @@ import picocli.CommandLine.Spec;
             DashCommand.class,
             VerifyCommand.class,
             BackupCommand.class,
-            VerifyBackupCommand.class
+            VerifyBackupCommand.class,
+            RestoreCommand.class,
+            SeedCommand.class
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -89,6 +93,15 @@ public final class OperatorCommand implements Runnable {
             }
         }
         return program;
+    }
+
+    /**
+     * The same for a program that knows its service, which {@code restore} needs.
+     *
+     * @param service makes the service in its initial state
+     */
+    public static CommandLine addTo(CommandLine program, Supplier<? extends ReplicatedService> service) {
+        return addTo(program.addSubcommand(new RestoreCommand(service)));
     }
 
     @Override

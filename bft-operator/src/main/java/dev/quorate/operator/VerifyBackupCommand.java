@@ -83,7 +83,9 @@ public final class VerifyBackupCommand implements Callable<Integer> {
         if (fingerprint != null) {
             return Trust.inFingerprint(fingerprint);
         }
-        return Trust.in(Files.isDirectory(cluster) ? new ClusterFolder(cluster).config() : ClusterConfig.load(cluster));
+        return Files.isDirectory(cluster)
+                ? Trust.in(new ClusterFolder(cluster).config()).withUsigOf(cluster)
+                : Trust.in(ClusterConfig.load(cluster));
     }
 
     private void explain(PrintWriter out, Backup backup) {

@@ -48,7 +48,7 @@ public final class BackupReader {
     /** The same for a stream, which the caller closes. */
     public static Backup verify(InputStream stream, Trust trust) throws IOException {
         BackupReader reader = new BackupReader(stream, trust);
-        return reader.finish(TailCheck.of(reader.head));
+        return reader.finish(new TailCheck(reader.head, trust));
     }
 
     public BackupHead head() {

@@ -97,7 +97,7 @@ final class HeadRecords {
     }
 
     private static StableCertificate certificate(Bytes frame, ClusterConfig config) throws InvalidBackupException {
-        if (frame.isEmpty() && config.epoch().isFirst()) {
+        if (frame.isEmpty()) {
             return StableCertificate.INITIAL;
         }
         try {

@@ -1,31 +1,37 @@
 package dev.quorate.core.backup;
 
 import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Verifies the frames that follow the state in a backup. The reader compares its result with the file's end mark. */
-public interface TailCheck {
+public final class TailCheck {
+    private final SequenceNumber checkpoint;
+    private final Tail tail;
 
-    /** Takes the next frame. Throws {@link InvalidBackupException} if it is not valid there. */
-    void accept(Bytes frame) throws IOException;
+    public TailCheck(BackupHead head, Trust trust) {
+        checkpoint = head.checkpoint();
+        tail = new Tail(head.config(), trust.usig());
+        tail.add(head.certificate());
+    }
+
+    /** Takes the next frame. Throws {@link InvalidBackupException} if no replica would accept it. */
+    void accept(Bytes frame) throws IOException {
+        Optional<RejectionReason> rejected = tail.add(frame);
+        if (rejected.isPresent()) {
+            throw new InvalidBackupException("a message after the backup's checkpoint is not valid: " + rejected.get());
+        }
+    }
 
     /** No frame follows. Returns the last position that the frames prove, or the checkpoint if there were none. */
-    SequenceNumber end() throws IOException;
+    SequenceNumber end() {
+        return tail.end(checkpoint);
+    }
 
-    /** The check that {@link BackupReader#verify} uses. */
-    static TailCheck of(BackupHead head) {
-        return new TailCheck() {
-            @Override
-            public void accept(Bytes frame) throws InvalidBackupException {
-                throw new InvalidBackupException("this release cannot verify batches after a backup's checkpoint");
-            }
-
-            @Override
-            public SequenceNumber end() {
-                return head.checkpoint();
-            }
-        };
+    Tail tail() {
+        return tail;
     }
 }

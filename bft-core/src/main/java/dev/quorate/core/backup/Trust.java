@@ -8,7 +8,12 @@ import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.proof.Evidence;
 import dev.quorate.crypto.Digest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What the reader of a backup believes without it. The configuration inside a file proves nothing by itself. */
 @FunctionalInterface
@@ -21,6 +26,35 @@ public interface Trust {
      * @throws InvalidBackupException if not even the state is proven
      */
     boolean provesConfig(BackupHead head) throws InvalidBackupException;
+
+    /** The directory of a replica's USIG. Only {@code hmac} needs one, to verify the batches after the checkpoint. */
+    default Path usig() {
+        return Path.of("usig-N");
+    }
+
+    /** The same trust, with this directory as {@link #usig}. */
+    default Trust withUsig(Path directory) {
+        return new Trust() {
+            @Override
+            public boolean provesConfig(BackupHead head) throws InvalidBackupException {
+                return Trust.this.provesConfig(head);
+            }
+
+            @Override
+            public Path usig() {
+                return directory;
+            }
+        };
+    }
+
+    /** The same with the first USIG in a cluster's folder, if it has one. */
+    default Trust withUsigOf(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return withUsig(files.filter(file -> file.getFileName().toString().matches("usig-\\d+"))
+                    .min(Comparator.naturalOrder())
+                    .orElse(folder.resolve(usig())));
+        }
+    }
 
     /** Trust in the configuration with this fingerprint. It proves backups of its own epoch only. */
     static Trust inFingerprint(Digest fingerprint) {

@@ -12,11 +12,12 @@
  * <pre>
  * 1 configuration   cluster.yaml of the checkpoint's epoch, in UTF-8
  * 2 handover        up to 64: frames of the HANDOVERs that lead to that epoch, the oldest first
- * 3 certificate     the frame of a STABLE. At position 0 it is empty, and no state follows
+ * 3 certificate     the frame of a STABLE. If it is empty, no state follows: the position is 0, or a store
+ *                   had no certified state
  * 4 service file    up to 16, in the order of their names: the length of the name (1), the name, the content
  * 5 state           the parts of the image, numbered as in FETCH-STATE: the manifest's top, its pages, the chunks.
  *                   Then the map's nodes, depth first: each node before its children, and these from left to right
- * 6 tail            any number: signed frames that prove the batches after the checkpoint
+ * 6 tail            any number: frames that prove later batches and checkpoints, in any order
  * 7 end             the last position that the file covers (8), and the SHA-256 of all bytes before this record (32)
  * </pre>
  *

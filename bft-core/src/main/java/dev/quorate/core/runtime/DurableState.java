@@ -59,8 +59,8 @@ final class DurableState implements Closeable {
     DurableState(OpenedStore opened, boolean bootstrap) {
         store = opened.store();
         found = opened.recovered();
-        first = found.condition() == Condition.FRESH && bootstrap;
-        amnesic = !first && found.condition() != Condition.INTACT;
+        first = (found.condition() == Condition.FRESH || Seeds.isUnused(found)) && bootstrap;
+        amnesic = !first && (found.condition() != Condition.INTACT || Seeds.isUnused(found));
         hasCounter = found.cells().containsKey(USIG);
     }
 
@@ -108,6 +108,12 @@ final class DurableState implements Closeable {
     /** The replica starts in the epoch of {@code config}. From now on the store counts as used. */
     void begin(ClusterConfig config) throws StoreException {
         List<LogEntry> cells = new ArrayList<>();
+        if (Seeds.isUnused(found)) {
+            if (first) {
+                store.endRejoin();
+            }
+            cells.add(Seeds.used());
+        }
         if (first) {
             cells.add(EpochCells.begun(config));
         } else if (amnesic && found.condition() != Condition.REJOINING) {

@@ -193,6 +193,9 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     }
 
     private String whyAmnesic(Condition condition) {
+        if (Seeds.isUnused(store.found())) {
+            return "its store was seeded from a backup; if it never ran before, start it with bootstrap";
+        }
         return switch (condition) {
             case FRESH ->
                 setup.bootstrap() || setup.storage().isEmpty()

@@ -47,6 +47,24 @@ enum Engines {
         return rocksDb.open(database);
     }
 
+    /** Opens the store's map without changing a file. A store without a map gives an empty engine. */
+    static StateEngine openToRead(Disk disk) throws IOException {
+        if (disk instanceof DirectoryDisk local && hasRocksDb(disk)) {
+            return loadRocksDb().openToRead(local.directory().resolve(Layout.ROCKSDB));
+        }
+        MemoryEngine records = new MemoryEngine();
+        List<String> names = disk.list();
+        if (names.contains(Layout.OLD_JOURNAL)) {
+            JournalReader.salvage(disk, Layout.OLD_JOURNAL, records);
+            records.setAside();
+        }
+        if (names.contains(Layout.JOURNAL)
+                && JournalReader.replay(disk, records).isDamaged()) {
+            JournalReader.salvage(disk, Layout.JOURNAL, records);
+        }
+        return records;
+    }
+
     /** Names the engine that holds the store's map; empty if there is no map. */
     static Optional<String> describe(Disk disk) throws IOException {
         if (hasRocksDb(disk)) {

@@ -21,4 +21,11 @@ public interface StateEngineProvider {
      * @param directory for this engine alone; need not exist
      */
     StateEngine open(Path directory) throws StoreException;
+
+    /** Opens an existing engine read-only, after {@link #load}. It must change no file. By default, this is not supported. */
+    default StateEngine openToRead(Path directory) throws StoreException {
+        throw new StoreException(
+                StoreException.Reason.FAILED,
+                "the map in " + directory + " cannot be opened read-only: use the bft-state-rocksdb of this release");
+    }
 }

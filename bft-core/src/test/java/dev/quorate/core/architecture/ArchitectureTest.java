@@ -184,6 +184,10 @@ class ArchitectureTest {
     private static final Map<String, String> KNOWN_BELOW = Map.ofEntries(
             Map.entry("Backup -> backup.BackupReader", "a backup is verified without a runtime"),
             Map.entry("Backup -> backup.Trust", "against a configuration or a fingerprint"),
+            Map.entry("Restore -> backup.BackupSet", "a restore merges backups"),
+            Map.entry("Restore -> backup.Trust", "which it verifies"),
+            Map.entry("Restore -> backup.Seeding", "and fills stores"),
+            Map.entry("Restore -> backup.Seeding$Founder", "for a configuration that it makes"),
             Map.entry("Replica -> storage.StoreProvider", "an application chooses the store of a replica"),
             Map.entry(
                     "ClusterFolder -> storage.FileStore",

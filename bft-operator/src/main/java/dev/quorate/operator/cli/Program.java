@@ -3,6 +3,7 @@ package dev.quorate.operator.cli;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,11 @@ public interface Program {
     /** The command with which a party checks a fingerprint, and if possible starts its replica. */
     default String joinCommand() {
         return startedAs() + " join";
+    }
+
+    /** The service in its initial state, with the settings in a cluster's folder; empty if the program has none. */
+    default Optional<ReplicatedService> service(Path folder) throws IOException {
+        return Optional.empty();
     }
 
     /** Whether standard error is a terminal, which Java cannot tell. */

@@ -53,4 +53,9 @@ public final class RocksProvider implements StateEngineProvider {
     public StateEngine open(Path directory) throws StoreException {
         return RocksEngine.open(directory);
     }
+
+    @Override
+    public StateEngine openToRead(Path directory) throws StoreException {
+        return ReadOnlyEngine.open(directory);
+    }
 }

@@ -161,8 +161,8 @@ final class NoticeLog implements Consumer<Notice> {
                     Level.ERROR,
                     notice,
                     "cannot rejoin: too many replicas lost their stores (" + tooMany.replicas()
-                            + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or create a new"
-                            + " cluster from a backup of the service's state");
+                            + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or stop all replicas,"
+                            + " and found a new cluster from the surviving stores with the commands 'backup --stores' and 'restore'");
         } else {
             return false;
         }

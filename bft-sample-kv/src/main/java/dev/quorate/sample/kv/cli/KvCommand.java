@@ -12,6 +12,8 @@ import dev.quorate.operator.KeysCommand;
 import dev.quorate.operator.LimitsCommand;
 import dev.quorate.operator.MembersCommand;
 import dev.quorate.operator.ProtocolCommand;
+import dev.quorate.operator.RestoreCommand;
+import dev.quorate.operator.SeedCommand;
 import dev.quorate.operator.SignCommand;
 import dev.quorate.operator.StatusCommand;
 import dev.quorate.operator.TopCommand;
@@ -73,6 +75,8 @@ final class KvCommand extends KvProgram implements Runnable {
             VerifyCommand.class,
             BackupCommand.class,
             VerifyBackupCommand.class,
+            RestoreCommand.class,
+            SeedCommand.class,
             MigrateCommand.class,
             PutCommand.class,
             GetCommand.class,

@@ -9,6 +9,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.Ports;
@@ -116,6 +117,52 @@ class EarlierReleasesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = "58424897-minbft")
+    void theStoresAreRestoredWithoutAStart(String release) throws Exception {
+        Path old = unpack(release).path();
+        String backup = old.resolve("backup").toString();
+        KvFolder restored = new KvFolder(old.resolve("restored"));
+
+        Cli.Ended backedUp = Cli.run("backup", old.toString(), backup, "--stores", "--replicas", "1,2");
+        assertThat(backedUp.exitCode()).as("%s", backedUp).isZero();
+        List<String> restore =
+                new ArrayList<>(List.of("restore", restored.path().toString(), backup, "--from", old.toString()));
+        if (release.endsWith(
+                "rejoined")) { // Only the stores know the USIG of a replica that rejoined before there were epochs.
+            restore.add("--backup-fingerprint=" + backedUp.out().replaceAll("(?s).*fingerprint: (\\S+).*", "$1"));
+        }
+        Cli.Ended ended = Cli.run(restore.toArray(String[]::new));
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+
+        assertThat(restored.config().versions()).isEqualTo(Versions.FIRST);
+        start(restored);
+        try (KvClient kv = connect(restored)) {
+            requireAllThatWasWritten(kv);
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "4e7a5d6-pbft",
+                "4e7a5d6-minbft",
+                "4e7a5d6-minbft-long",
+                "4e7a5d6-minbft-rejoined",
+                "5c8be03-pbft",
+                "5c8be03-minbft",
+                "e8522c4-minbft",
+                "58424897-pbft",
+                "58424897-minbft-synced",
+                "f9dd009b-pbft",
+                "f9dd009b-minbft-synced",
+                "c7b98b14-pbft-map"
+            })
+    void theOtherStoresAreRestoredWithoutAStart(String release) throws Exception {
+        theStoresAreRestoredWithoutAStart(release);
+    }
+
     /** The first thing that an operator does after the upgrade. MinBFT has not ordered the starts of its streams yet. */
     @ParameterizedTest
     @ValueSource(strings = {"4e7a5d6-pbft", "4e7a5d6-minbft", "4e7a5d6-minbft-long", "4e7a5d6-minbft-rejoined"})
@@ -206,6 +253,7 @@ class EarlierReleasesTest {
                     .cluster(config)
                     .identity(folder.replicaIdentity(config, id))
                     .service(stores.get(id))
+                    .bootstrap(Files.deleteIfExists(folder.firstStart(id)))
                     .storage(FileStore.in(folder.storeDirectory(id)));
             if (config.protocol() == Protocol.MINBFT) {
                 builder.usig(folder.usigDirectory(id));

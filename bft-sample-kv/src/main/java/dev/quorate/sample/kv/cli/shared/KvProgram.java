@@ -1,9 +1,11 @@
 package dev.quorate.sample.kv.cli.shared;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.sample.kv.KvLimits;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -32,6 +34,11 @@ public class KvProgram implements Program {
     @Override
     public String joinCommand() {
         return COMMAND + " replica";
+    }
+
+    @Override
+    public Optional<ReplicatedService> service(Path folder) throws IOException {
+        return Optional.of(new KvFolder(folder).store());
     }
 
     /** The script {@code kv} can tell. */

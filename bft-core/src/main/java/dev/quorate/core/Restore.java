@@ -1,0 +1,213 @@
+package dev.quorate.core;
+
+import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.backup.BackupSet;
+import dev.quorate.core.backup.Seeding;
+import dev.quorate.core.backup.Trust;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+/**
+ * Founds a new cluster from the backups of an old one:
+ *
+ * <pre>{@code
+ * Restore restore = Restore.of(backups, old, progress);
+ * Restore.Outcome outcome = restore.withKeysOf(old, Path.of("restored"), new Ledger());
+ * }</pre>
+ *
+ * <p>The new cluster has another {@code clusterId}, so nothing that was signed for the old one counts in it. It keeps the old one's
+ * state, time, positions, versions, limits and clients. Not thread-safe; each option returns this object.
+ */
+public final class Restore {
+    /**
+     * A restored cluster.
+     *
+     * @param position the last position of the old cluster whose data it has
+     * @param replicas the numbers of the replicas whose stores are in the folder
+     */
+    public record Outcome(ClusterConfig config, SequenceNumber position, List<Integer> replicas) {
+        public Outcome {
+            replicas = List.copyOf(replicas);
+        }
+    }
+
+    private final BackupSet backups;
+    private final Consumer<String> progress;
+    private final Map<PublicKey, ClientId> successors = new LinkedHashMap<>();
+    private Optional<SequenceNumber> upTo = Optional.empty();
+
+    private Restore(BackupSet backups, Consumer<String> progress) {
+        this.backups = backups;
+        this.progress = progress;
+    }
+
+    /**
+     * Reads, verifies and merges backups.
+     *
+     * @param old has a {@code cluster.yaml} of the old cluster that you trust. With the USIG {@code hmac}, it needs a USIG, too
+     * @param progress gets a line for people after each small step, on the caller's thread
+     * @throws InvalidBackupException if a file is cut short, damaged, or not proven by that configuration
+     */
+    public static Restore of(List<Path> backups, ClusterFolder old, Consumer<String> progress) throws IOException {
+        ClusterConfig trusted = old.config();
+        Trust trust = Trust.in(trusted).withUsigOf(old.path());
+        return new Restore(BackupSet.read(backups, trust, Optional.of(trusted), progress), progress);
+    }
+
+    /** The same for backups of one epoch, which have this {@linkplain Backup#fingerprint fingerprint}. */
+    public static Restore of(List<Path> backups, Fingerprint fingerprint, Consumer<String> progress)
+            throws IOException {
+        return new Restore(
+                BackupSet.read(backups, Trust.inFingerprint(fingerprint), Optional.empty(), progress), progress);
+    }
+
+    /**
+     * Puts a backup's state into the empty store of a replica of the <em>same</em> cluster, so that it fetches only what has changed
+     * since. The replica may be about to be added. If it has run before, it still rejoins.
+     *
+     * @return the position of the state
+     * @throws ConfigException if the store is not empty
+     */
+    public static SequenceNumber seed(ClusterFolder folder, int replica, Path backup, Consumer<String> progress)
+            throws IOException {
+        return Seeding.seed(folder, replica, backup, progress);
+    }
+
+    /** The old cluster's configuration in the newest epoch of the backups. */
+    public ClusterConfig oldConfig() {
+        return backups.config();
+    }
+
+    /** The service's files in the backup, by name. No replica has signed them. */
+    public SortedMap<String, Bytes> serviceFiles() {
+        return backups.serviceFiles();
+    }
+
+    /** Leaves out the batches after this position, and accepts that they may have been acknowledged. */
+    public Restore upTo(SequenceNumber last) {
+        upTo = Optional.of(last);
+        return this;
+    }
+
+    /** The client with this key, which is on a card, takes over the id of an old client, and so what the service keeps for that. */
+    public Restore replaceClient(ClientId old, PublicKey successor) {
+        if (successors.containsValue(old) || successors.putIfAbsent(successor, old) != null) {
+            throw new ConfigException(
+                    "each old client can be replaced by one card, and each card can replace one client");
+        }
+        return this;
+    }
+
+    /**
+     * Founds the cluster with the replicas and administrators of cards. Every party gets the same configuration from the same backups,
+     * cards and service. The cards' clients get new ids, unless they {@linkplain #replaceClient replace} old ones.
+     *
+     * @param folder has the party's {@linkplain NewCard new card}, and the service's settings. Gets {@code cluster.yaml} and the store
+     * @param old the party's folder of the old cluster. Those of its keys that count in the new cluster are copied
+     * @param service in its initial state, and not to be used afterwards
+     * @throws ConfigException if the folder holds a cluster already, or the cards do not fit
+     */
+    public Outcome withCards(Founding cards, Path folder, Optional<ClusterFolder> old, ReplicatedService service)
+            throws IOException {
+        SequenceNumber last = last();
+        RestoredFolder target = new RestoredFolder(folder, old);
+        ClusterConfig founded = cards.versions(oldConfig().versions()).config(folder);
+        RestoredConfig.requireFit(founded, oldConfig());
+        Bytes clusterId = RestoredConfig.clusterId(founded, oldConfig(), last);
+        return restore(last, target, founded, clusterId, service, (before, first) -> {
+            List<ClientInfo> clients = RestoredConfig.clients(before, founded, successors);
+            return RestoredConfig.of(clusterId, founded, founded.usig(), clients, before, first);
+        });
+    }
+
+    /**
+     * Founds the cluster with the members of a folder that has all their keys, as {@link ClusterFolder#create} makes it. The keys are
+     * copied, and MinBFT gets new USIGs. This is for trying things out.
+     *
+     * @param folder gets everything that {@code old} has, except for the service's own files
+     * @throws ConfigException if the folder holds a cluster already, or {@code old} lacks a replica's key
+     */
+    public Outcome withKeysOf(ClusterFolder old, Path folder, ReplicatedService service) throws IOException {
+        SequenceNumber last = last();
+        RestoredFolder target = new RestoredFolder(folder, Optional.of(old));
+        ClusterConfig members = old.config();
+        if (!members.clusterId().equals(oldConfig().clusterId())) {
+            throw new ConfigException(old.path() + " holds another cluster than the backup");
+        } else if (target.ownReplicas(members).size() < members.n()) {
+            throw new ConfigException(old.path() + " lacks the keys of some replicas: restore from cards instead");
+        }
+        Bytes clusterId = ClusterConfig.newClusterId(new SecureRandom());
+        return restore(last, target, members, clusterId, service, (before, first) -> {
+            boolean isLater =
+                    Epoch.isBefore(members.epoch().code(), before.epoch().code());
+            List<ClientInfo> clients = (isLater ? before : members).clients();
+            return RestoredConfig.of(clusterId, members, target.newUsigs(members), clients, before, first);
+        });
+    }
+
+    /** Makes the new configuration from the old cluster's last one. */
+    @FunctionalInterface
+    private interface Configurer {
+        ClusterConfig of(ClusterConfig before, Epoch first) throws IOException;
+    }
+
+    private Outcome restore(
+            SequenceNumber last,
+            RestoredFolder target,
+            ClusterConfig members,
+            Bytes clusterId,
+            ReplicatedService service,
+            Configurer configurer)
+            throws IOException {
+        List<Integer> replicas = target.ownReplicas(members);
+        if (replicas.isEmpty()) {
+            throw new ConfigException(
+                    "none of the new replicas is yours. A party without a replica restores nothing: it"
+                            + " gets cluster.yaml from the others, and checks its fingerprint");
+        }
+        Outcome outcome = Seeding.restore(
+                backups,
+                last,
+                service,
+                target.folder(),
+                clusterId,
+                replicas,
+                (before, reached, first) -> new Outcome(configurer.of(before, first), reached, replicas),
+                progress);
+        target.complete(outcome.config());
+        return outcome;
+    }
+
+    /** The last position to execute. */
+    private SequenceNumber last() throws InvalidBackupException {
+        SequenceNumber last = upTo.orElse(backups.position());
+        long end = backups.position().value();
+        if (last.value() > end || backups.checkpoint().isAfter(last)) {
+            throw new ConfigException("these backups can be restored up to a position from "
+                    + backups.checkpoint().value() + " to " + end + ", not " + last.value());
+        } else if (upTo.isEmpty() && backups.stable().isAfter(last)) {
+            throw new InvalidBackupException(
+                    "the backups end at position " + end + ", but prove that the cluster reached "
+                            + backups.stable().value()
+                            + ". Add the backups of the other stores, or make them again together with"
+                            + " these files. To give up the rest, restore up to " + end);
+        }
+        Optional<SequenceNumber> future = backups.firstInFuture(last, System.currentTimeMillis());
+        if (future.isPresent()) {
+            throw new InvalidBackupException(
+                    "the batch at position " + future.get().value() + " has a time in the future."
+                            + " Check this machine's clock. If it is right, a faulty primary proposed that batch: restore up to "
+                            + (future.get().value() - 1));
+        }
+        return last;
+    }
+}

@@ -1,0 +1,97 @@
+package dev.quorate.core;
+
+import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.PublicKey;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What the configuration of a restored cluster takes from its founders, and what from the old cluster. */
+final class RestoredConfig {
+    private static final byte[] DOMAIN = "quorate-restore\0".getBytes(StandardCharsets.US_ASCII);
+
+    private RestoredConfig() {}
+
+    /** Throws a {@link ConfigException} if these founders cannot succeed the old cluster. */
+    static void requireFit(ClusterConfig founded, ClusterConfig old) {
+        if (!founded.signatureScheme().equals(old.signatureScheme())) {
+            throw new ConfigException("the old cluster's clients stay, so the cards need its signature scheme "
+                    + old.signatureScheme() + ": make new cards");
+        }
+        for (ReplicaInfo replica : founded.replicas()) {
+            if (founded.usig().isPresent() && old.replicaWithKey(replica.key()).isPresent()) {
+                throw new ConfigException(
+                        "the card with the address " + Address.of(replica) + " is from the old cluster,"
+                                + " but MinBFT needs USIGs that were never used: its party has to make a new card");
+            }
+        }
+    }
+
+    /** The same for all parties, and different from the old one even if all cards are the old ones. */
+    static Bytes clusterId(ClusterConfig founded, ClusterConfig old, SequenceNumber last) {
+        Digest digest = Digest.sha256(
+                DOMAIN,
+                founded.clusterId().toArray(),
+                old.clusterId().toArray(),
+                ByteBuffer.allocate(Long.BYTES).putLong(last.value()).array());
+        return Bytes.wrap(Arrays.copyOf(digest.toArray(), ClusterConfig.CLUSTER_ID_BYTES));
+    }
+
+    /** The service knows clients by their ids. So the old ones stay, and a founder gets an old id only if it is named for that. */
+    static List<ClientInfo> clients(ClusterConfig old, ClusterConfig founded, Map<PublicKey, ClientId> successors) {
+        NavigableMap<ClientId, ClientInfo> all = new TreeMap<>();
+        old.clients().forEach(client -> all.put(client.id(), client));
+        successors.forEach((key, id) -> {
+            if (!all.containsKey(id)) {
+                throw new ConfigException("the old cluster has no client " + id.value() + " to replace");
+            } else if (founded.clientWithKey(key).isEmpty()) {
+                throw new ConfigException("no card has the key that is to replace client " + id.value());
+            }
+            all.put(id, new ClientInfo(id, key, all.get(id).mayBackUp()));
+        });
+        for (ClientInfo client : founded.clients()) {
+            if (all.values().stream().noneMatch(known -> known.key().equals(client.key()))) {
+                ClientId id = new ClientId(all.isEmpty() ? 0 : all.lastKey().value() + 1);
+                all.put(id, new ClientInfo(id, client.key(), client.mayBackUp()));
+            }
+        }
+        return List.copyOf(all.values());
+    }
+
+    /** @param members names the protocol, the replicas and the administrators */
+    static ClusterConfig of(
+            Bytes clusterId,
+            ClusterConfig members,
+            Optional<UsigConfig> usigs,
+            List<ClientInfo> clients,
+            ClusterConfig old,
+            Epoch first) {
+        boolean hasRights = old.versions().level() > Versions.FIRST.level();
+        try {
+            return new ClusterConfig(
+                    clusterId,
+                    members.protocol(),
+                    members.signatureScheme(),
+                    members.replicas(),
+                    clients.stream()
+                            .map(client -> hasRights ? client : new ClientInfo(client.id(), client.key()))
+                            .toList(),
+                    old.limits(),
+                    old.fastReads(),
+                    usigs,
+                    members.administrators(),
+                    first,
+                    old.versions());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("the new members do not fit the old cluster: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package dev.quorate.core.backup;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.smr.Readings;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Verified backups of one cluster, merged: the newest state that one of them holds, and all that their tails prove after it. */
+public final class BackupSet {
+    /** The earlier epoch first. */
+    static final Comparator<ClusterConfig> BY_EPOCH = Comparator.comparingLong(
+                    (ClusterConfig config) -> config.epoch().number())
+            .thenComparingLong(config -> config.epoch().renewals());
+
+    private final ClusterConfig config;
+    private final Tail tail;
+
+    /** The file whose state the tail continues. */
+    private final VerifiedFile base;
+
+    private BackupSet(ClusterConfig config, Tail tail, VerifiedFile base) {
+        this.config = config;
+        this.tail = tail;
+        this.base = base;
+    }
+
+    /**
+     * Reads and verifies each file.
+     *
+     * @param trusted a configuration of the cluster, unless {@code trust} proves every configuration that it accepts
+     * @throws InvalidBackupException if a file is refused, or none has a state of the newest epoch
+     */
+    public static BackupSet read(
+            List<Path> paths, Trust trust, Optional<ClusterConfig> trusted, Consumer<String> progress)
+            throws IOException {
+        List<VerifiedFile> files = new ArrayList<>();
+        for (Path path : paths) {
+            files.add(VerifiedFile.read(path, trust, progress));
+        }
+        VerifiedFile newest = files.stream()
+                .max(Comparator.comparing(VerifiedFile::config, BY_EPOCH).thenComparing(VerifiedFile::isConfigProven))
+                .orElseThrow(() -> new ConfigException("name at least one backup"));
+        ClusterConfig config = newest.config();
+        if (!newest.isConfigProven()) {
+            requireOnlyRenewed(newest, trusted.orElseThrow());
+        }
+        Tail tail = new Tail(config, trust.usig());
+        for (VerifiedFile file : files) {
+            if (file.config().fingerprint().equals(config.fingerprint())) {
+                if (!newest.isConfigProven() && file.tail().hasBatches()) {
+                    throw unproven(file, trusted.orElseThrow());
+                }
+                tail.addAll(file.tail());
+            }
+        }
+        return new BackupSet(config, tail, base(files, tail, config));
+    }
+
+    /** A renewal changes nothing that the new cluster takes over, so a later or earlier one proves the rest. */
+    private static void requireOnlyRenewed(VerifiedFile file, ClusterConfig trusted) throws InvalidBackupException {
+        ClusterConfig claimed = file.config();
+        boolean isSame = claimed.epoch().number() == trusted.epoch().number()
+                && claimed.protocol() == trusted.protocol()
+                && claimed.versions().equals(trusted.versions())
+                && claimed.limits().equals(trusted.limits())
+                && claimed.fastReads() == trusted.fastReads()
+                && Set.copyOf(claimed.clients()).equals(Set.copyOf(trusted.clients()));
+        if (!isSame) {
+            throw unproven(file, trusted);
+        }
+    }
+
+    private static InvalidBackupException unproven(VerifiedFile file, ClusterConfig trusted) {
+        Epoch epoch = file.config().epoch();
+        return new InvalidBackupException(file.path() + " is of " + epoch + ", and cluster.yaml of " + trusted.epoch()
+                + " proves only its state, not its clients, limits and versions: use cluster.yaml or the fingerprint of "
+                + epoch);
+    }
+
+    private static VerifiedFile base(List<VerifiedFile> files, Tail tail, ClusterConfig config)
+            throws InvalidBackupException {
+        for (StableCertificate certificate : tail.certificates()
+                .tailMap(config.epoch().begin(), true)
+                .descendingMap()
+                .values()) {
+            for (VerifiedFile file : files) {
+                if (file.holds(certificate)) {
+                    return file;
+                }
+            }
+        }
+        throw new InvalidBackupException("no backup holds a state of " + config.epoch() + ", which began at position "
+                + config.epoch().begin().value() + ". Add the backups of the other stores, or make them again together"
+                + " with these files");
+    }
+
+    /** That of the newest epoch. */
+    public ClusterConfig config() {
+        return config;
+    }
+
+    /** The service's files, which no replica has signed. */
+    public SortedMap<String, Bytes> serviceFiles() {
+        return base.head().serviceFiles();
+    }
+
+    /** The position of the state. */
+    public SequenceNumber checkpoint() {
+        return base.head().checkpoint();
+    }
+
+    /** The last position for which there is a batch. Those after the end of the epoch are never executed. */
+    public SequenceNumber position() {
+        return tail.end(checkpoint());
+    }
+
+    /** The newest checkpoint that is known to be stable. If it is after {@link #position}, acknowledged batches are missing. */
+    public SequenceNumber stable() {
+        return tail.certificates().lastKey();
+    }
+
+    /** The first position up to {@code last} whose batch has a time that replicas with this clock would refuse. */
+    public Optional<SequenceNumber> firstInFuture(SequenceNumber last, long nowMillis) {
+        Readings clock = new Readings(config.limits());
+        clock.onClock(nowMillis);
+        return Stream.iterate(checkpoint().next(), at -> !at.isAfter(last), SequenceNumber::next)
+                .filter(at -> clock.isInFuture(tail.batch(at).orElseThrow().values()))
+                .findFirst();
+    }
+
+    Tail tail() {
+        return tail;
+    }
+
+    VerifiedFile base() {
+        return base;
+    }
+}

@@ -1,0 +1,159 @@
+package dev.quorate.core.backup;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.MapService;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.MapStore;
+import dev.quorate.core.map.NodeId;
+import dev.quorate.core.message.Stable;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.storage.LogEntry;
+import dev.quorate.core.storage.StoreOwner;
+import dev.quorate.core.wire.Envelope;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Puts the state of backups into the stores of replicas that have not started yet. */
+public final class Seeding {
+    /** Makes the rest of a new cluster, once its state is known. */
+    @FunctionalInterface
+    public interface Founder<T> {
+        /**
+         * Runs before any store gets its name.
+         *
+         * @param old the old cluster's last configuration
+         * @param last the last position with data of the old cluster
+         * @param first the epoch with which the new cluster begins
+         */
+        T found(ClusterConfig old, SequenceNumber last, Epoch first) throws IOException;
+    }
+
+    private Seeding() {}
+
+    /**
+     * Executes the backups up to {@code last}, and gives the resulting state to each store.
+     *
+     * @param replicas the numbers of those that get a store in the folder; at least one
+     * @param service in its initial state
+     */
+    public static <T> T restore(
+            BackupSet backups,
+            SequenceNumber last,
+            ReplicatedService service,
+            ClusterFolder folder,
+            Bytes clusterId,
+            List<Integer> replicas,
+            Founder<T> founder,
+            Consumer<String> progress)
+            throws IOException {
+        try (Closeables open = new Closeables()) {
+            List<SeededStore> seeded = new ArrayList<>();
+            for (int number : replicas) {
+                StoreOwner owner = new StoreOwner(clusterId, new ReplicaId(number));
+                seeded.add(open.add(new SeededStore(folder.storeDirectory(number), owner)));
+            }
+            Replay.Outcome outcome = replay(backups, last, service, seeded.get(0), progress);
+            for (SeededStore other : seeded.subList(1, seeded.size())) {
+                other.loadMap(outcome.at(), outcome.image(), id -> node(service, id), progress);
+            }
+            for (SeededStore store : seeded) {
+                store.keep(outcome.at(), outcome.image());
+            }
+            Epoch first = new Epoch(
+                    outcome.config().epoch().number() + 1,
+                    0,
+                    outcome.at(),
+                    outcome.image().root(outcome.at()));
+            T founded = founder.found(outcome.config(), outcome.last(), first);
+            for (SeededStore store : seeded) {
+                store.publish(List.of());
+            }
+            return founded;
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static Replay.Outcome replay(
+            BackupSet backups,
+            SequenceNumber last,
+            ReplicatedService service,
+            SeededStore store,
+            Consumer<String> progress)
+            throws IOException {
+        Replay replay = new Replay(backups.config(), backups.tail(), service);
+        SequenceNumber at = backups.checkpoint();
+        List<StateImage> state = new ArrayList<>();
+        backups.base().readState((image, nodes) -> {
+            store.loadMap(at, image, nodes, progress);
+            state.add(image);
+        });
+        if (service instanceof MapService own) {
+            own.serviceMap().attach(MapStore.open(store.engine(), MapStore.Memory.ofHeap()));
+        }
+        if (!state.isEmpty()) {
+            replay.install(at, state.remove(0));
+        }
+        return replay.run(last, progress);
+    }
+
+    private static Bytes node(ReplicatedService service, NodeId id) throws IOException {
+        return ((MapService) service)
+                .serviceMap()
+                .store()
+                .find(id)
+                .orElseThrow(() -> new IOException("the map that was just written is damaged: check the disk"));
+    }
+
+    /**
+     * Puts a backup's state into the empty store of a replica of the same cluster. The replica need not be a member yet.
+     *
+     * @return the position of the state
+     */
+    public static SequenceNumber seed(ClusterFolder folder, int number, Path backup, Consumer<String> progress)
+            throws IOException {
+        ClusterConfig config = folder.config();
+        StoreOwner owner = new StoreOwner(config.clusterId(), new ReplicaId(number));
+        SeededStore.requireNone(folder.storeDirectory(number));
+        VerifiedFile file = VerifiedFile.read(backup, Trust.in(config).withUsigOf(folder.path()), progress);
+        SequenceNumber at = file.head().checkpoint();
+        if (at.equals(SequenceNumber.ZERO)) {
+            throw new InvalidBackupException(backup + " holds no checkpoint: take a new backup");
+        } else if (BackupSet.BY_EPOCH.compare(file.config(), config) > 0) {
+            throw new ConfigException(backup + " is of " + file.config().epoch() + ", but " + folder.configFile()
+                    + " is still of " + config.epoch() + ": copy the current cluster.yaml from a running replica");
+        }
+        try (SeededStore store = new SeededStore(folder.storeDirectory(number), owner)) {
+            file.readState((image, nodes) -> {
+                store.loadMap(at, image, nodes, progress);
+                if (file.config().versions().service() == config.versions().service()) {
+                    store.keep(at, image); // Otherwise the service would misread it. The map's nodes still help.
+                }
+            });
+            store.publish(proof(file.head(), config, number));
+        }
+        return at;
+    }
+
+    /** A replica keeps a state of its own epoch only together with the certificate, which moves its window there. */
+    private static List<LogEntry.Logged> proof(BackupHead head, ClusterConfig config, int number) {
+        return config
+                .replicaNumbered(number)
+                .filter(self -> head.checkpoint().isAfter(config.epoch().begin()))
+                .map(self -> Envelope.unsignedFrame(config, new Stable(self.id(), head.certificate())))
+                .map(frame -> new LogEntry.Logged(head.checkpoint(), frame))
+                .stream()
+                .toList();
+    }
+}

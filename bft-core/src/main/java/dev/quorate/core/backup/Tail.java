@@ -1,0 +1,244 @@
+package dev.quorate.core.backup;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.MinBegin;
+import dev.quorate.core.message.MinCommit;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.Stable;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.runtime.OfflineParts;
+import dev.quorate.core.wire.Envelope;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What frames from the logs of one epoch prove: stable checkpoints, and a batch for each position. It chooses the batch as a view
+ * change does, so a committed one wins wherever its frames are present. docs/guides/restoring.md has the argument. The result does
+ * not depend on the order of the frames. Not thread-safe.
+ */
+final class Tail {
+    /**
+     * A PRE-PREPARE of PBFT or a PREPARE of MinBFT, with its batch.
+     *
+     * @param counter that of the primary's USIG; 0 in PBFT
+     */
+    private record Proposal(Choice choice, long counter, Batch batch, Bytes frame) {}
+
+    /** What a backup votes for. */
+    private record Choice(View view, SequenceNumber at, Digest batch) {}
+
+    /** The highest view first, and within a view the lowest counter. Only a broken USIG leaves the decision to the digest. */
+    private static final Comparator<Proposal> PREFERRED = Comparator.comparing(
+                    (Proposal proposal) -> proposal.choice().view(), Comparator.reverseOrder())
+            .thenComparingLong(Proposal::counter)
+            .thenComparing(proposal -> proposal.choice().batch());
+
+    private static final Set<MessageType> TYPES = EnumSet.of(
+            MessageType.STABLE,
+            MessageType.PRE_PREPARE,
+            MessageType.PREPARE,
+            MessageType.MIN_PREPARE,
+            MessageType.MIN_COMMIT,
+            MessageType.MIN_BEGIN);
+
+    private final ClusterConfig config;
+    private final Path usig;
+    private final NavigableMap<SequenceNumber, StableCertificate> certificates = new TreeMap<>();
+    private final NavigableMap<SequenceNumber, NavigableSet<Proposal>> proposals = new TreeMap<>();
+    private final Map<Choice, Map<ReplicaId, Bytes>> votes = new HashMap<>();
+    private final Map<View, Verified<MinBegin>> beginnings = new TreeMap<>();
+
+    /** Null before the first frame: a backup without a tail needs no USIG. */
+    private MessageValidator validator;
+
+    /** @param usig see {@link OfflineParts#validator} */
+    Tail(ClusterConfig config, Path usig) {
+        this.config = config;
+        this.usig = usig;
+        add(StableCertificate.ofBegin(config.epoch()));
+    }
+
+    /** Whether a frame claims to be of this epoch, and of a type that can prove something. */
+    boolean concerns(Bytes frame) {
+        return Envelope.unverified(frame).filter(this::concerns).isPresent();
+    }
+
+    private boolean concerns(Envelope envelope) {
+        return TYPES.contains(envelope.type())
+                && envelope.membershipEpoch() == config.epoch().code()
+                && config.hasReplica(envelope.sender());
+    }
+
+    /** Validates a frame as a replica does, and takes it. Returns what is wrong with it, if anything. */
+    Optional<RejectionReason> add(Bytes frame) throws IOException {
+        Optional<Envelope> envelope = Envelope.unverified(frame).filter(this::concerns);
+        if (envelope.isEmpty()) {
+            return Optional.of(RejectionReason.NOT_PERMITTED);
+        }
+        validator = validator == null ? OfflineParts.validator(config, usig) : validator;
+        Validation validation = validator.validate(
+                frame, new Peer.OfReplica(new ReplicaId(envelope.get().sender())));
+        if (validation instanceof Validation.Rejected rejected) {
+            return Optional.of(rejected.reason());
+        }
+        sort(((Validation.Accepted) validation).message());
+        return Optional.empty();
+    }
+
+    /** Takes a certificate that is known to be valid. */
+    void add(StableCertificate certificate) {
+        certificates.putIfAbsent(certificate.sequenceNumber(), certificate);
+    }
+
+    private void sort(Verified<? extends Message> verified) {
+        Message message = verified.message();
+        Bytes frame = verified.frame();
+        if (message instanceof Stable stable) {
+            add(stable.certificate());
+        } else if (message instanceof PrePrepare p) {
+            propose(new Choice(p.view(), p.sequenceNumber(), p.digest()), 0, p.batch(), frame);
+        } else if (message instanceof Prepare p) {
+            vote(new Choice(p.view(), p.sequenceNumber(), p.digest()), p.replica(), frame);
+        } else if (message instanceof MinPrepare p) {
+            propose(choice(p), verified.ui().place(), p.batch(), frame);
+        } else if (message instanceof MinCommit commit) {
+            vote(choice(commit.prepare()), commit.replica(), frame);
+        } else if (message instanceof MinBegin begin) {
+            beginnings.put(begin.beginning().view(), verified.as(MinBegin.class));
+        }
+    }
+
+    private static Choice choice(MinPrepare prepare) {
+        return new Choice(prepare.view(), prepare.sequenceNumber(), prepare.digest());
+    }
+
+    private void propose(Choice choice, long counter, Optional<Batch> batch, Bytes frame) {
+        batch.ifPresent(held -> proposalsAt(choice.at()).add(new Proposal(choice, counter, held, frame)));
+    }
+
+    private NavigableSet<Proposal> proposalsAt(SequenceNumber at) {
+        return proposals.computeIfAbsent(at, key -> new TreeSet<>(PREFERRED));
+    }
+
+    private void vote(Choice choice, ReplicaId voter, Bytes frame) {
+        votes.computeIfAbsent(choice, key -> new TreeMap<>()).put(voter, frame);
+    }
+
+    /** Takes all that another tail of the same configuration has. */
+    void addAll(Tail other) {
+        other.certificates.values().forEach(this::add);
+        other.proposals.forEach((at, all) -> proposalsAt(at).addAll(all));
+        other.votes.forEach((choice, all) -> all.forEach((voter, frame) -> vote(choice, voter, frame)));
+        beginnings.putAll(other.beginnings);
+    }
+
+    // --- what is proven
+
+    /** The stable checkpoints, including the one with which the epoch began. */
+    NavigableMap<SequenceNumber, StableCertificate> certificates() {
+        return Collections.unmodifiableNavigableMap(certificates);
+    }
+
+    boolean hasBatches() {
+        return !proposals.isEmpty();
+    }
+
+    /** The batch that a new view would propose at a position; empty if it would have nothing to propose again. */
+    Optional<Batch> batch(SequenceNumber at) {
+        return chosen(at).map(Proposal::batch);
+    }
+
+    /** The last position that batches reach from a state at {@code from}. Batches execute in order, so a gap ends them. */
+    SequenceNumber end(SequenceNumber from) {
+        SequenceNumber end = from;
+        while (chosen(end.next()).isPresent()) {
+            end = end.next();
+        }
+        return end;
+    }
+
+    private Optional<Proposal> chosen(SequenceNumber at) {
+        return proposals.getOrDefault(at, Collections.emptyNavigableSet()).stream()
+                .filter(proposal -> followsBeginning(proposal) || hasQuorum(proposal))
+                .findFirst();
+    }
+
+    /** The proposal is the primary's vote. In PBFT, this is a prepared certificate. */
+    private boolean hasQuorum(Proposal proposal) {
+        return 1 + votesFor(proposal).size() >= config.protocol().quorum(config.n());
+    }
+
+    private Collection<Bytes> votesFor(Proposal proposal) {
+        return votes.getOrDefault(proposal.choice(), Map.of()).values();
+    }
+
+    /** In MinBFT, a PREPARE needs no other vote if its view has begun and allows it: rule 7 of docs/minbft.md. */
+    private boolean followsBeginning(Proposal proposal) {
+        Choice choice = proposal.choice();
+        return config.protocol() == Protocol.MINBFT
+                && beginning(choice.view())
+                        .filter(begun -> proposal.counter() > begun.newView())
+                        .filter(begun -> begun.allows(choice.at(), choice.batch()))
+                        .isPresent();
+    }
+
+    private Optional<Beginning> beginning(View view) {
+        return view.equals(View.ZERO)
+                ? Optional.of(new Beginning(view, config.epoch().begin(), List.of()))
+                : Optional.ofNullable(beginnings.get(view))
+                        .map(begin -> begin.message().beginning());
+    }
+
+    /** The frames that prove all of this above {@code low}, also beyond a gap: another replica's frames may close it. */
+    List<Bytes> framesAfter(SequenceNumber low) {
+        Set<Bytes> frames = new LinkedHashSet<>();
+        for (StableCertificate certificate : certificates.tailMap(low, false).values()) {
+            if (certificate.sequenceNumber().isAfter(config.epoch().begin())) {
+                frames.add(Envelope.unsignedFrame(config, new Stable(new ReplicaId(0), certificate)));
+            }
+        }
+        for (SequenceNumber at : proposals.tailMap(low, false).keySet()) {
+            chosen(at).ifPresent(proposal -> {
+                frames.add(proposal.frame());
+                if (followsBeginning(proposal)) {
+                    Optional.ofNullable(beginnings.get(proposal.choice().view()))
+                            .ifPresent(begin -> frames.add(begin.frame()));
+                } else {
+                    frames.addAll(votesFor(proposal));
+                }
+            });
+        }
+        return List.copyOf(frames);
+    }
+}

@@ -1,0 +1,71 @@
+package dev.quorate.core.backup;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.backup.BackupReader.MapNode;
+import dev.quorate.core.map.MapLoader;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.smr.state.StateImage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A backup file that was read to its end, with what its tail proves. The state stays in the file. */
+record VerifiedFile(Path path, Trust trust, BackupHead head, boolean isConfigProven, Tail tail) {
+
+    /** Takes the state of a file. The nodes can be read only during the call. */
+    @FunctionalInterface
+    interface StateTaker {
+        void take(StateImage image, MapLoader.Source nodes) throws IOException;
+    }
+
+    /** Reads the whole file. A refusal names it. */
+    static VerifiedFile read(Path path, Trust trust, Consumer<String> progress) throws IOException {
+        if (Files.isDirectory(path)) {
+            throw new InvalidBackupException(path + ": not a backup, but a folder");
+        }
+        try (InputStream stream = Files.newInputStream(path)) {
+            progress.accept("verifying " + path);
+            BackupReader reader = new BackupReader(stream, trust);
+            Optional<CopiedNodes> counted = reader.readImage()
+                    .flatMap(StateImage::map)
+                    .map(map -> new CopiedNodes(map, "verifying " + path, progress));
+            for (Optional<MapNode> node = reader.nextNode(); node.isPresent(); node = reader.nextNode()) {
+                counted.orElseThrow().add(node.get().content());
+            }
+            TailCheck check = new TailCheck(reader.head(), trust);
+            reader.finish(check);
+            return new VerifiedFile(path, trust, reader.head(), reader.isConfigProven(), check.tail());
+        } catch (InvalidBackupException e) {
+            throw new InvalidBackupException(path + ": " + e.getMessage());
+        }
+    }
+
+    ClusterConfig config() {
+        return head.config();
+    }
+
+    /** Whether its state is the one that a certificate names. The certificate may be of a later epoch, which began there. */
+    boolean holds(StableCertificate certificate) {
+        return certificate.sequenceNumber().equals(head.checkpoint())
+                && (certificate.equals(StableCertificate.INITIAL)
+                        || certificate.root().equals(head.certificate().root()));
+    }
+
+    /** Reads the state again, and verifies it again. There is none at position 0. */
+    void readState(StateTaker taker) throws IOException {
+        try (InputStream stream = Files.newInputStream(path)) {
+            BackupReader reader = new BackupReader(stream, trust);
+            if (!reader.head().equals(head)) {
+                throw new InvalidBackupException(path + " was replaced while it was being read");
+            }
+            Optional<StateImage> image = reader.readImage();
+            if (image.isPresent()) {
+                taker.take(image.get(), id -> reader.nextNode().orElseThrow().content());
+            }
+        }
+    }
+}

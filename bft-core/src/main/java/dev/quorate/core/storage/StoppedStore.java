@@ -1,0 +1,96 @@
+package dev.quorate.core.storage;
+
+import dev.quorate.core.storage.StoreException.Reason;
+import dev.quorate.core.storage.disk.Disk;
+import dev.quorate.crypto.PrivateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The {@link FileStore} of a replica that is not running, opened read-only. It changes no file, and no replica can open the store
+ * until this is closed. For one thread.
+ */
+public final class StoppedStore implements Closeable {
+    private final Disk disk;
+    private final Closeable lock;
+    private final Optional<StoreOwner> owner;
+    private final Recovered contents;
+
+    /** Null until the map is first read. */
+    private StateEngine engine;
+
+    private StoppedStore(Disk disk, Closeable lock) throws IOException {
+        this.disk = disk;
+        this.lock = lock;
+        StoreReader.Reading reading = StoreReader.read(disk);
+        Recovered usable = StoreReader.recovered(disk, reading, reading.snapshots());
+        owner = reading.identity().map(IdentityFile::owner);
+        contents = new Recovered(
+                usable.condition(),
+                reading.log().records,
+                reading.log().state.cells(),
+                usable.snapshots(),
+                usable.findings());
+    }
+
+    /**
+     * Reads the log and the list of snapshots.
+     *
+     * @throws StoreException if a replica has the store open, if a later release wrote it, or if it cannot be read
+     */
+    public static StoppedStore open(Disk disk) throws StoreException {
+        try {
+            Closeable lock = StoreLock.takeToRead(disk);
+            try {
+                return new StoppedStore(disk, lock);
+            } catch (IOException | RuntimeException e) {
+                lock.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw unreadable(disk, e);
+        }
+    }
+
+    /** Whose store it is; empty if there is no store, or if that cannot be read. */
+    public Optional<StoreOwner> owner() {
+        return owner;
+    }
+
+    /** What the store holds. Unlike a replica, the caller also gets the readable records and cells of a {@link Condition#LOST} store. */
+    public Recovered contents() {
+        return contents;
+    }
+
+    /** The engine of the map, which must not be written. It is empty if the store has no map, and is closed with the store. */
+    public StateEngine engine() throws StoreException {
+        try {
+            engine = engine == null ? Engines.openToRead(disk) : engine;
+            return engine;
+        } catch (IOException e) {
+            throw unreadable(disk, e);
+        }
+    }
+
+    private static StoreException unreadable(Disk disk, IOException cause) {
+        return cause instanceof StoreException explained
+                ? explained
+                : new StoreException(
+                        Reason.FAILED, "cannot read the store in " + disk + ": " + PrivateFiles.explain(cause), cause);
+    }
+
+    @Override
+    public void close() throws IOException {
+        StateEngine opened = engine;
+        try (lock;
+                opened) {
+            engine = null;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return disk.toString();
+    }
+}

@@ -1,0 +1,64 @@
+package dev.quorate.objects.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Restore;
+import dev.quorate.core.backup.StoreBackup;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.junit.TestClusterBuilder;
+import dev.quorate.objects.tools.Toolbox;
+import dev.quorate.objects.tools.ToolboxRules;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Objects come back from the stores, and still belong to the same clients. */
+class RestoredToolboxTest {
+    private static final ToolboxRules RULES = ToolboxRules.forNewCluster().reserve("billing/", new ClientId(1));
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void countersAndRightsStay(Protocol protocol) throws Exception {
+        ClusterFolder old = new ClusterFolder(directory.resolve("old"));
+        Path backup = directory.resolve("backup");
+        Path restored = directory.resolve("restored");
+        try (TestCluster cluster = cluster(old.path()).protocol(protocol).open()) {
+            Toolbox tools = Toolbox.of(cluster.client(1), "billing");
+            for (int i = 0; i < 11; i++) {
+                tools.counters().add("billing/invoices", 1);
+            }
+            cluster.killAll();
+        }
+        StoreBackup.write(old, List.of(1, 2), List.of(), new TreeMap<>(), backup, step -> {});
+
+        Restore restore = Restore.of(List.of(backup), old, step -> {});
+        Restore.Outcome outcome = restore.withKeysOf(old, restored, Toolbox.service(RULES));
+
+        assertThat(outcome.config().protocol()).isEqualTo(protocol);
+        try (TestCluster cluster = cluster(restored).open()) {
+            Toolbox stranger = Toolbox.of(cluster.client(2), "stranger");
+            assertThatThrownBy(() -> stranger.counters().add("billing/invoices", 1))
+                    .isInstanceOf(InvocationException.class);
+            assertThat(Toolbox.of(cluster.client(1), "billing").counters().add("billing/invoices", 1))
+                    .isEqualTo(12);
+        }
+    }
+
+    private static TestClusterBuilder cluster(Path folder) {
+        return TestCluster.of(() -> Toolbox.service(RULES))
+                .limit(Limit.CHECKPOINT_INTERVAL, 8)
+                .folder(folder);
+    }
+}

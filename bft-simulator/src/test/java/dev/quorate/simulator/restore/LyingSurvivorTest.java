@@ -1,0 +1,165 @@
+package dev.quorate.simulator.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Restore;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
+import dev.quorate.core.backup.BackupHead;
+import dev.quorate.core.backup.BackupSet;
+import dev.quorate.core.backup.BackupWriter;
+import dev.quorate.core.backup.Trust;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.MinAccept;
+import dev.quorate.core.message.MinBegin;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.SimService;
+import dev.quorate.simulator.scenario.PlayedReplica;
+import dev.quorate.simulator.scenario.Scenario;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a survivor can and cannot achieve with frames of its own in its backup. */
+class LyingSurvivorTest {
+    @TempDir
+    private Path directory;
+
+    private Scenario scenario = Scenario.minbft(3).played(0, 1, 2).start();
+    private long sessions;
+    private int files;
+
+    @Test
+    void aPrimaryCannotReplaceItsPrepareByALaterOne() throws IOException {
+        Path honest = file(1, prepare(0, 0, 1, batch("add x 1")));
+        Path lie = file(1, prepare(0, 0, 1, batch("add x 2")));
+
+        assertThat(restored(lie, honest).has("add x 1", "1")).isTrue();
+        assertThat(restored(honest, lie).has("add x 1", "1")).isTrue();
+    }
+
+    @Test
+    void aViewCountsOnlyAsFarAsItsBeginningAllows() throws IOException {
+        Batch committed = batch("add x 1");
+        Path honest = file(1, prepare(0, 0, 1, committed));
+        Verified<MinPrepare> beforeNewView = prepare(1, 1, 2, batch("add x 2"));
+        long newView = beforeNewView.ui().place() + 1;
+        scenario.played(1).seal(new MinViewChange(new ReplicaId(1), new View(1))); // Takes up that counter.
+        Verified<MinBegin> begin =
+                begin(new Beginning(new View(1), SequenceNumber.ZERO, List.of(committed.digest()), newView));
+        Verified<MinPrepare> against = prepare(1, 1, 1, batch("add x 4"));
+        Verified<MinPrepare> allowed = prepare(1, 1, 2, batch("add x 8"));
+        Verified<MinPrepare> neverBegun = prepare(1, 4, 2, batch("add x 16"));
+
+        Path lie = file(0, begin, beforeNewView, against, allowed, neverBegun);
+
+        assertThat(restored(lie, honest).has("add x 8", "9")).isTrue();
+    }
+
+    @Test
+    void inPbftAProposalNeedsThePreparesOfTwoBackups() throws IOException {
+        scenario = Scenario.pbft(4).played(0, 1, 2, 3).start();
+        Batch batch = batch("add x 1");
+        Verified<Prepare> own = scenario.played(1).prepare(0, 1, batch.digest());
+        Path alone = file(0, scenario.played(0).prePrepare(0, 1, batch), own, own);
+        Path otherView = file(0, scenario.played(2).prepare(4, 1, batch.digest()));
+        Path second = file(0, scenario.played(2).prepare(0, 1, batch.digest()));
+
+        assertThat(read(alone, otherView).position().value()).isZero();
+        assertThat(read(alone, second).position().value()).isOne();
+    }
+
+    @Test
+    void aForgedFrameOrPositionIsRefused() throws IOException {
+        Batch batch = batch("add x 1");
+        MinPrepare prepare = prepare(0, 0, 1, batch).message();
+        Path forged = file(1, scenario.withForgedUsig(0).seal(prepare));
+        Path boasting = file(2, prepare(0, 0, 1, batch));
+
+        assertThatThrownBy(() -> read(forged)).hasMessageContaining("is not valid");
+        assertThatThrownBy(() -> read(boasting)).hasMessageContaining("proves position 1");
+    }
+
+    @Test
+    void aTimeInTheFutureIsRefusedUnlessItsBatchIsGivenUp() throws IOException {
+        Batch late = Batches.of(
+                List.of(scenario.client(0).sign(1, "add x 1")), Long.MAX_VALUE / 2, Bytes.EMPTY, Bytes.EMPTY);
+        ClusterFolder old = new ClusterFolder(directory);
+        Files.writeString(old.configFile(), scenario.members().config().toYaml());
+        Restore restore = Restore.of(List.of(file(1, prepare(0, 0, 1, late))), old, step -> {});
+        ThrowingCallable attempt = () -> restore.withKeysOf(old, directory.resolve("new"), new SimService());
+
+        assertThatThrownBy(attempt).hasMessageContaining("time in the future").hasMessageEndingWith("up to 0");
+        restore.upTo(SequenceNumber.ZERO);
+        assertThatThrownBy(attempt).hasMessageContaining("lacks the keys");
+    }
+
+    private Batch batch(String operation) {
+        return PlayedReplica.batch(scenario.client(0).sign(++sessions * RequestId.SESSION_STEP, 1, operation));
+    }
+
+    private Verified<MinPrepare> prepare(int primary, long view, long at, Batch batch) {
+        return scenario.played(primary)
+                .seal(new MinPrepare(
+                        new ReplicaId(primary),
+                        new View(view),
+                        new SequenceNumber(at),
+                        batch.digest(),
+                        0,
+                        Optional.of(batch)));
+    }
+
+    private Verified<MinBegin> begin(Beginning beginning) {
+        List<Signed<MinAccept>> accepts = IntStream.of(1, 2)
+                .mapToObj(id -> scenario.played(id)
+                        .seal(new MinAccept(new ReplicaId(id), beginning.view(), beginning.digest()))
+                        .signed())
+                .toList();
+        return scenario.played(1).seal(new MinBegin(new ReplicaId(1), beginning, accepts));
+    }
+
+    /** A backup without a state, which claims to reach {@code position}. */
+    private Path file(long position, Verified<?>... frames) throws IOException {
+        Path file = directory.resolve("backup-" + files++);
+        try (OutputStream out = Files.newOutputStream(file)) {
+            BackupWriter writer = new BackupWriter(
+                    out,
+                    new BackupHead(scenario.members().config(), List.of(), StableCertificate.INITIAL, new TreeMap<>()));
+            for (Verified<?> frame : frames) {
+                writer.frame(frame.frame());
+            }
+            writer.finish(new SequenceNumber(position));
+        }
+        return file;
+    }
+
+    private BackupSet read(Path... paths) throws IOException {
+        ClusterConfig config = scenario.members().config();
+        return BackupSet.read(List.of(paths), Trust.in(config), Optional.of(config), step -> {});
+    }
+
+    private Disaster.Sums restored(Path... paths) throws IOException {
+        return Disaster.restore(read(paths), directory.resolve("restored-" + files++));
+    }
+}
