@@ -10,6 +10,7 @@ import dev.quorate.operator.FingerprintCommand;
 import dev.quorate.operator.JoinCommand;
 import dev.quorate.operator.KeysCommand;
 import dev.quorate.operator.LimitsCommand;
+import dev.quorate.operator.MayStopCommand;
 import dev.quorate.operator.MembersCommand;
 import dev.quorate.operator.ProtocolCommand;
 import dev.quorate.operator.RestoreCommand;
@@ -61,6 +62,7 @@ final class KvCommand extends KvProgram implements Runnable {
             JoinCommand.class,
             ReplicaCommand.class,
             StatusCommand.class,
+            MayStopCommand.class,
             MembersCommand.class,
             ClientsCommand.class,
             KeysCommand.class,

@@ -1,0 +1,18 @@
+package dev.quorate.sample.kv.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.operator.OperatorCommand;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Command;
+
+class KvCommandTest {
+    @Test
+    void kvHasEveryCommandOfOperators() {
+        Class<?>[] operators =
+                OperatorCommand.class.getAnnotation(Command.class).subcommands();
+        assertThat(KvCommand.COMMANDS.stream().map(KvCommand::nameOf))
+                .containsAll(Stream.of(operators).map(KvCommand::nameOf).toList());
+    }
+}
