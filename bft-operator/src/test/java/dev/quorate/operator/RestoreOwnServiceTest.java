@@ -73,7 +73,7 @@ class RestoreOwnServiceTest {
         }
 
         @Override
-        public int version() {
+        public int newestServiceVersion() {
             return 1;
         }
 
