@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IFactory;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -78,9 +79,31 @@ public final class OperatorCommand implements Runnable {
         System.exit(commandLine().execute(args));
     }
 
+    /**
+     * Runs one command for a program that knows its service, and returns the exit code. The program needs no picocli.
+     *
+     * @param name of the program, for help and error messages
+     * @param service makes the service in its initial state, which {@code restore} needs
+     */
+    public static int execute(String name, Supplier<? extends ReplicatedService> service, String... args) {
+        IFactory factory = new IFactory() {
+            @Override
+            public <K> K create(Class<K> type) throws Exception {
+                return type == RestoreCommand.class
+                        ? type.cast(new RestoreCommand(service))
+                        : CommandLine.defaultFactory().create(type);
+            }
+        };
+        return commandLine(factory).setCommandName(name).execute(args);
+    }
+
     static CommandLine commandLine() {
+        return commandLine(CommandLine.defaultFactory());
+    }
+
+    private static CommandLine commandLine(IFactory factory) {
         // The name of a folder may begin with @.
-        return OneLineErrors.in(new CommandLine(new OperatorCommand()).setExpandAtFiles(false));
+        return OneLineErrors.in(new CommandLine(new OperatorCommand(), factory).setExpandAtFiles(false));
     }
 
     /** Adds to a program those of the commands whose names it has not given to others. Returns the program. */

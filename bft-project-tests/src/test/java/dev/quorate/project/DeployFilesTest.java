@@ -93,6 +93,16 @@ class DeployFilesTest {
     }
 
     @Test
+    void theStartersCommandLineIsTheOneThatTheGuideShows() {
+        assertThat(Sources.read(Sources.ROOT.resolve("starter/src/main/java/com/example/seats/Operator.java")))
+                .contains("""
+                    System.exit(OperatorCommand.execute("seats", Server::service, args));
+                    """);
+        assertThat(Sources.read(Sources.ROOT.resolve("starter/seats")))
+                .contains(composeService("operator").at("entrypoint.3").text());
+    }
+
+    @Test
     void systemdRestartsAReplicaOnlyWhenThatCanHelp() {
         assertThat(unit("Restart")).containsExactly("on-failure");
         assertThat(unit("RestartPreventExitStatus")).containsExactly("2");

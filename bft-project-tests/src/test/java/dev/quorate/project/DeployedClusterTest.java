@@ -97,6 +97,31 @@ class DeployedClusterTest {
     }
 
     @Test
+    void theStarterRestoresItsBackup() throws Exception {
+        compose = new Hosts.Compose(0, party(0), jar);
+        hosts.add(compose);
+        Programs.run(compose.local(List.of(
+                "java", "-cp", "/app/seats.jar", "com.example.seats.NewCluster", "/data", "pbft", Ports.address())));
+        ClusterFolder folder = new ClusterFolder(compose.data());
+        Files.writeString(
+                folder.configFile(),
+                folder.config().withLimits(Patience.limits()).toYaml());
+        compose.start();
+        compose.awaitReady();
+        compose.run("client", "12A", "ann");
+        String backup = dir.resolve("seats.backup").toString();
+        assertThat(operator("backup", "/data", backup)).contains("Wrote and verified");
+        compose.close();
+
+        Path old = Files.move(compose.data(), dir.resolve("old"));
+        operator("restore", "/data", backup, "--from", old.toString());
+        compose.start();
+        compose.awaitReady();
+        assertThat(compose.run("client")).endsWith("12A ann");
+        assertThat(operator("restore", "--help")).contains("Usage: seats restore");
+    }
+
+    @Test
     void aPortInUseIsReportedOnceAndNotRetried() throws Exception {
         try (ServerSocket taken = Ports.listen()) {
             Process server = new ProcessBuilder(
