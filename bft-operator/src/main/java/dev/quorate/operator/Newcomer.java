@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.backup.Seeding;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
@@ -15,6 +16,7 @@ import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -86,13 +88,19 @@ final class Newcomer {
     }
 
     /** The number of a replica that was never there, also if the files of one that was removed are still here. */
-    private static int newNumber(ClusterFolder folder, ClusterConfig inForce, boolean avoidsKeys) {
+    private static int newNumber(ClusterFolder folder, ClusterConfig inForce, boolean avoidsKeys) throws IOException {
         int number =
                 inForce.replicas().stream().mapToInt(ReplicaInfo::number).max().orElse(-1) + 1;
-        while ((avoidsKeys && Files.exists(folder.replicaKey(number))) || Files.exists(folder.storeDirectory(number))) {
+        while ((avoidsKeys && Files.exists(folder.replicaKey(number))) || hasUsedStore(folder, number)) {
             number++;
         }
         return number;
+    }
+
+    /** A seeded store waits for the new replica. */
+    private static boolean hasUsedStore(ClusterFolder folder, int number) throws IOException {
+        Path store = folder.storeDirectory(number);
+        return Files.exists(store) && !Seeding.isSeeded(store);
     }
 
     /** Makes what was not made elsewhere, and returns the replica's key. */

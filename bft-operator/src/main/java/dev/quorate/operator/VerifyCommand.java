@@ -3,10 +3,9 @@ package dev.quorate.operator;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.runtime.Seeds;
+import dev.quorate.core.backup.Seeding;
 import dev.quorate.core.storage.Condition;
 import dev.quorate.core.storage.Finding;
-import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.StoreCheck;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
@@ -67,7 +66,9 @@ public final class VerifyCommand implements Callable<Integer> {
         if (report.condition() == Condition.FRESH) {
             return explainEmpty(out, folder, id);
         }
-        if (report.condition() == Condition.REJOINING && report.isSound() && isSeeded(folder, id)) {
+        if (report.condition() == Condition.REJOINING
+                && report.isSound()
+                && Seeding.isSeeded(folder.storeDirectory(id))) {
             out.println(folder.storeDirectory(id) + " was seeded from a backup, and its replica has not started since");
             return 0;
         }
@@ -81,12 +82,6 @@ public final class VerifyCommand implements Callable<Integer> {
             return FORGOTTEN;
         }
         return report.isSound() ? 0 : DAMAGED;
-    }
-
-    private static boolean isSeeded(ClusterFolder folder, int id) throws IOException {
-        try (StoppedStore store = StoppedStore.open(new DirectoryDisk(folder.storeDirectory(id)))) {
-            return Seeds.isUnused(store.contents());
-        }
     }
 
     private static int explainEmpty(PrintWriter out, ClusterFolder folder, int id) throws IOException {

@@ -12,9 +12,13 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Stable;
+import dev.quorate.core.runtime.Seeds;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.LogEntry;
+import dev.quorate.core.storage.StoppedStore;
+import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
+import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -144,6 +148,15 @@ public final class Seeding {
             store.publish(proof(file.head(), config, number));
         }
         return at;
+    }
+
+    /** Whether a directory holds a seeded store with which no replica has started. */
+    public static boolean isSeeded(Path directory) throws IOException {
+        try (StoppedStore store = StoppedStore.open(new DirectoryDisk(directory))) {
+            return Seeds.isUnused(store.contents());
+        } catch (StoreException e) {
+            return false; // A replica runs on it, or this program did not write it.
+        }
     }
 
     /** A replica keeps a state of its own epoch only together with the certificate, which moves its window there. */
