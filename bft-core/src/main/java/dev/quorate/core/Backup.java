@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param config the configuration of the checkpoint's epoch, as the file states it
  * @param isConfigProven whether that configuration is proven, too. The batches after the checkpoint are proven only if it is
- * @param checkpoint the position of the state in the file
+ * @param checkpoint the position of the state in the file; 0 if it has none
  * @param position the last position that the file covers; after {@code checkpoint} if it has batches from replicas' logs
  * @param entries the number of entries in the service's map at the checkpoint
  * @param serviceFiles the names of the service's own files in it. Only a fingerprint proves their content
@@ -37,7 +37,7 @@ public record Backup(
     }
 
     /**
-     * Reads and verifies a whole file, without a key or a connection. Needs little memory, whatever the file's size.
+     * Reads and verifies a whole file, without a key or a connection. Keeps only the batches after the checkpoint in memory.
      *
      * @param cluster a configuration of the cluster that you trust, of any epoch
      * @throws InvalidBackupException if the file is not whole, or {@code cluster} does not prove its state

@@ -32,10 +32,10 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:the file is whole, and its state and configuration are proven",
             "2:the file is refused, or the arguments are invalid",
-            "4:the file is whole and its state is proven, but its configuration is not"
+            "4:the file is whole and its state is proven, but its configuration is not; or it has no state"
         })
 public final class VerifyBackupCommand implements Callable<Integer> {
-    static final int ONLY_STATE_PROVEN = 4;
+    static final int PARTLY_PROVEN = 4;
 
     @Spec
     private CommandSpec spec;
@@ -75,8 +75,13 @@ public final class VerifyBackupCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(Text.quote(file) + " is whole.");
         BackupSummary.print(out, backup);
+        if (backup.config().epoch().begin().isAfter(backup.checkpoint())) {
+            out.println(
+                    "It has no state, because its stores had none. It helps only together with the backups of other stores.");
+            return PARTLY_PROVEN;
+        }
         explain(out, backup);
-        return backup.isConfigProven() ? 0 : ONLY_STATE_PROVEN;
+        return backup.isConfigProven() ? 0 : PARTLY_PROVEN;
     }
 
     private Trust trust() throws IOException {

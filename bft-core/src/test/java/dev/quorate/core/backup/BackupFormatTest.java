@@ -78,15 +78,17 @@ class BackupFormatTest {
     }
 
     @Test
-    void onlyTheFirstEpochBeginsWithoutAState() throws IOException {
+    void aFileWithoutAStateProvesNoPositionInAnyEpoch() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new BackupWriter(out, new BackupHead(founding, List.of(), StableCertificate.INITIAL, SignedState.FILES))
                 .finish(SequenceNumber.ZERO);
         assertThat(verify(out.toByteArray(), Trust.in(founding)).position()).isEqualTo(SequenceNumber.ZERO);
 
         ClusterConfig later = cluster.retune().config();
-        assertRefused(
-                new Forger(out.toByteArray()).replace(0, text(later.toYaml())).file(), Trust.in(later), "STABLE");
+        Forger ofLater = new Forger(out.toByteArray()).replace(0, text(later.toYaml()));
+        assertThat(verify(ofLater.file(), Trust.in(later)).position()).isEqualTo(SequenceNumber.ZERO);
+        ofLater.position = later.epoch().begin().value();
+        assertRefused(ofLater.file(), Trust.in(later), "its content proves position 0");
     }
 
     @Test

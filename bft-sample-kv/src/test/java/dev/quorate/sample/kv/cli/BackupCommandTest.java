@@ -8,7 +8,11 @@ import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
+import dev.quorate.core.backup.BackupHead;
+import dev.quorate.core.backup.BackupWriter;
+import dev.quorate.core.message.StableCertificate;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.junit.Ports;
@@ -16,6 +20,7 @@ import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -25,6 +30,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,6 +143,15 @@ class BackupCommandTest {
 
         ends(0, "verify-backup", after, "--cluster", earlier);
         assertThat(ends(4, "verify-backup", before, "--cluster", dir).out()).contains("Not proven: the configuration.");
+
+        Path empty = temp.resolve("empty.backup");
+        try (OutputStream out = Files.newOutputStream(empty)) {
+            new BackupWriter(
+                            out, new BackupHead(folder.config(), List.of(), StableCertificate.INITIAL, new TreeMap<>()))
+                    .finish(SequenceNumber.ZERO);
+        }
+        assertThat(ends(4, "verify-backup", empty.toString(), "--cluster", dir).out())
+                .contains("It has no state");
     }
 
     @Test
