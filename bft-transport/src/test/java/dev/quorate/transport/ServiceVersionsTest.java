@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -159,6 +160,52 @@ class ServiceVersionsTest {
 
             assertThat(add(cluster, 1)).isEqualTo(800);
             assertThat(change.join().versions()).isEqualTo(next.versions());
+        }
+    }
+
+    /** Too few replicas migrate for the epoch to end. The state that they store is of this epoch, and of the next version. */
+    @Test
+    void aReplicaThatHasMigratedRestartsBeforeTheEpochEnds() {
+        CountDownLatch migrated = new CountDownLatch(2);
+        class Early extends Cents {
+            @Override
+            public void snapshot(SnapshotWriter out) throws IOException {
+                super.snapshot(out);
+                if (out.serviceVersion() == 1) {
+                    migrated.countDown();
+                }
+            }
+        }
+        class Late extends Euros {
+            @Override
+            public int newestServiceVersion() {
+                return 1;
+            }
+
+            @Override
+            public void migrateToVersion(int version) throws InterruptedException {
+                migrated.await();
+                throw new IllegalStateException("not here");
+            }
+        }
+        try (TestCluster cluster = TestCluster.of(Cents::new).manualStart().open()) {
+            for (int number = 0; number < 4; number++) {
+                cluster.start(number, number < 2 ? new Early() : new Late());
+            }
+            add(cluster, 7);
+            cluster.allowHalts();
+            ClusterConfig inForce = cluster.config();
+            ClusterConfig next = ClusterChange.of(inForce).raiseServiceVersion().next();
+            CompletableFuture<ClusterConfig> unused =
+                    cluster.client(1).change(SignedChange.of(inForce, next, signers(cluster)));
+            assertThat(List.of(cluster.awaitHalt(2), cluster.awaitHalt(3)))
+                    .allMatch(halt -> halt.getMessage().contains("migration"));
+
+            cluster.stop(0);
+            cluster.start(0);
+            cluster.start(2);
+
+            assertThat(add(cluster, 1)).isEqualTo(800);
         }
     }
 
