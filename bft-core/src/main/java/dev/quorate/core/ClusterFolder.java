@@ -293,10 +293,12 @@ public record ClusterFolder(Path path) {
      */
     public int ownClient(ClusterConfig cluster) throws IOException {
         List<Integer> all = numbersOfKeys(Role.CLIENT);
-        Set<Integer> ids = cluster.clients().stream().map(client -> client.id().value()).collect(Collectors.toSet());
+        Set<Integer> ids =
+                cluster.clients().stream().map(client -> client.id().value()).collect(Collectors.toSet());
         List<Integer> admitted = all.stream().filter(ids::contains).toList();
         if (admitted.size() > 1 && admitted.get(0) != 0) {
-            throw new ConfigException("there is no key file " + clientKey(0) + ", but " + admitted.size() + " other clients have keys there; choose one by its number (--client)");
+            throw new ConfigException("there is no key file " + clientKey(0) + ", but " + admitted.size()
+                    + " other clients have keys there; choose one by its number (--client)");
         }
         return first(admitted.isEmpty() ? all : admitted, Role.CLIENT);
     }

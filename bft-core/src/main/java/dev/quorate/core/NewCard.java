@@ -159,6 +159,7 @@ public final class NewCard {
             throw new IllegalArgumentException("only a replica has a USIG");
         }
         Card.Usig made = usig.get().in(party.unnumberedUsig());
+        PrivateFiles.createDirectory(party.unnumberedUsig()); // A relative setting of an outside USIG starts here.
         PrivateFiles.giveToFolderOwner(party.unnumberedUsig());
         return new Card(card.name(), card.keys(), card.address(), Optional.of(made));
     }

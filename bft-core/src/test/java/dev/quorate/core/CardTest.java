@@ -166,6 +166,7 @@ class CardTest {
         Party party = NewCard.named("beta").replica(ADDRESS).usig(usig).create(temporary.resolve("beta"));
 
         assertThat(Card.load(party.cardFile()).usig()).contains(usig);
+        assertThat(party.unnumberedUsig()).isEmptyDirectory();
     }
 
     @Test
