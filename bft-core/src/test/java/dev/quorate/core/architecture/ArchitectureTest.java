@@ -187,7 +187,6 @@ class ArchitectureTest {
             Map.entry("Restore -> backup.BackupSet", "a restore merges backups"),
             Map.entry("Restore -> backup.Trust", "which it verifies"),
             Map.entry("Restore -> backup.Seeding", "and fills stores"),
-            Map.entry("Restore -> backup.Seeding$Founder", "for a configuration that it makes"),
             Map.entry("Replica -> storage.StoreProvider", "an application chooses the store of a replica"),
             Map.entry(
                     "ClusterFolder -> storage.FileStore",

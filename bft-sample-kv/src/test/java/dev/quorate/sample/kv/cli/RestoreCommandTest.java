@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapStatistics;
@@ -173,6 +174,54 @@ class RestoreCommandTest {
         requireKeysAndProgress("bob", 1);
         assertThat(running.values())
                 .allMatch(replica -> replica.cluster().epoch().renewals() == 0);
+        restoreAgainWithTheSameCards(protocol, options.subList(options.indexOf("--cards"), options.size()));
+    }
+
+    /** Keys may stay, but a USIG may not. */
+    private void restoreAgainWithTheSameCards(Protocol protocol, List<String> cards) throws IOException {
+        stopAll();
+        run(0, "backup", at("bob"), at("bob.backup"), "--stores");
+        String[] args = Stream.concat(
+                        Stream.of("restore", at("again"), at("bob.backup"), "--from", at("bob")), cards.stream())
+                .toArray(String[]::new);
+        if (protocol == Protocol.MINBFT) {
+            assertThat(run(2, args)).contains("USIGs that were never used");
+            return;
+        }
+        run(0, args);
+        ClusterConfig before = folder("bob").config();
+        ClusterConfig again = folder("again").config();
+        assertThat(again.clusterId()).isNotEqualTo(before.clusterId());
+        assertThat(again.clients()).isEqualTo(before.clients());
+        assertThat(folder("again").clientKey(1))
+                .hasSameBinaryContentAs(folder("bob").clientKey(1));
+        start("again", 1);
+        assertThat(running.values())
+                .allMatch(replica -> replica.status().rejoining().isEmpty());
+    }
+
+    @Tag("long")
+    @Test
+    void aTailOfHmacIsVerifiedWithTheOldSecret() throws Exception {
+        try (TestCluster old = TestCluster.of(RestoreCommandTest::store)
+                .protocol(Protocol.MINBFT)
+                .choices(usual -> new Choices(Protocol.MINBFT, LIMITS, false, "hmac", Map.of("counter", "log")))
+                .folder(directory.resolve("old"))
+                .open()) {
+            new KvFolder(old.folder().path()).describeNewStore(KvFolder.DEFAULT_STORE_MIB);
+            fill(old, 0, KEYS, 10);
+            old.killAll();
+        }
+        run(0, "backup", at("old"), at("backup"), "--stores");
+        assertThat(run(2, "verify-backup", at("backup"), "--cluster", at("old/cluster.yaml")))
+                .contains("usig.secret");
+
+        run(0, "restore", at("new"), at("backup"), "--from", at("old"));
+
+        for (int number = 0; number < 3; number++) {
+            start("new", number);
+        }
+        requireKeysAndProgress("new", 0);
     }
 
     @ParameterizedTest
