@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -181,7 +181,7 @@ public final class StoreBackup {
 
     private void writeState(BackupWriter writer, StateImage image) throws IOException {
         Optional<CopiedNodes> counted = image.map().map(map -> new CopiedNodes(map, "copying the map", progress));
-        Map<Source, Optional<MapStore>> maps = new IdentityHashMap<>();
+        Map<Source, Optional<MapStore>> maps = new HashMap<>();
         writer.state(image, id -> {
             for (Source source : sources) {
                 Optional<Bytes> node = maps.computeIfAbsent(source, this::map).flatMap(map -> map.find(id));
