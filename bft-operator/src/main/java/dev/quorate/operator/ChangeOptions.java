@@ -188,7 +188,7 @@ class ChangeOptions {
         ChangePreflight preflight = new ChangePreflight(pending.inForce(), next);
         preflight.say(spec.commandLine().getOut());
         preflight.warnOfAbsent(spec.commandLine().getOut(), pending.answers());
-        VersionPreflight.require(pending.inForce(), next, pending.answers(), isForced());
+        VersionPreflight.await(client, pending, next, isForced());
         preflight.requireTolerance(pending.answers(), isForced());
         if (!isForced()) {
             preflight.requireNextKeys(folder(), key.client(pending.inForce()), pending.provenKeys());

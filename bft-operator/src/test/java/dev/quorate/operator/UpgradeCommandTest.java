@@ -44,7 +44,7 @@ class UpgradeCommandTest {
                 cluster.awaitCaughtUp();
             }
             assertThat(terminal.expect(1, "upgrade", "service", dir, "1"))
-                    .contains("replica 3 runs up to level 2 and service version 0", "or use --force");
+                    .contains("replica 3 runs up to level 2 and service version 0");
             cluster.stop(3);
             cluster.start(3, new Newer());
             cluster.awaitCaughtUp();
