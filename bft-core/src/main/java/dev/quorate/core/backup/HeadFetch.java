@@ -1,5 +1,6 @@
 package dev.quorate.core.backup;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Limit;
@@ -10,6 +11,9 @@ import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.proof.Evidence;
 import dev.quorate.crypto.Bytes;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +23,8 @@ import java.util.TreeSet;
 
 /**
  * Asks all replicas for the certificate of a backup's checkpoint, once in each status interval. A new member has no handovers from
- * before its time. So after the first valid answer, the others get one interval to bring more of them.
+ * before its time. So after the first valid answer, the others get one interval to bring more of them. The client cannot verify
+ * handovers, because it lacks the earlier configurations. So the file gets those of {@code f+1} replicas, and its reader chooses.
  */
 final class HeadFetch {
     private final BackupChannel channel;
@@ -32,9 +37,13 @@ final class HeadFetch {
     /** The replicas that have sent a certificate, valid or not. */
     private final Set<ReplicaId> answered = new TreeSet<>();
 
-    private final Set<ReplicaId> busy = new TreeSet<>();
+    /** The replicas that hold a checkpoint for another backup, with the client that they name. */
+    private final Map<ReplicaId, Optional<ClientId>> busy = new TreeMap<>();
+
+    /** What each replica with a valid certificate has sent. */
+    private final Set<List<Bytes>> offers = new LinkedHashSet<>();
+
     private Optional<StableCertificate> certificate = Optional.empty();
-    private List<Bytes> handovers = List.of();
     private long nextRoundMillis = Long.MIN_VALUE;
 
     HeadFetch(BackupChannel channel, ClusterConfig config, SequenceNumber at) {
@@ -68,7 +77,7 @@ final class HeadFetch {
             return;
         }
         if (answer.isBusy()) {
-            busy.add(replica);
+            busy.put(replica, answer.holder());
         } else if (!answer.content().isEmpty() && answered.add(replica)) {
             verified(answer.content())
                     .ifPresentOrElse(valid -> keep(valid, answer.handovers()), () -> channel.onWrongAnswer(replica));
@@ -93,14 +102,23 @@ final class HeadFetch {
             certificate = Optional.of(valid);
             waitOneInterval();
         }
-        if (offered.size() > handovers.size()) {
-            handovers = offered;
+        if (offered.stream().allMatch(frame -> frame.length() <= RecordKind.HANDOVER.maxBytes())) {
+            offers.add(offered);
         }
     }
 
     /** Whether a correct replica holds a checkpoint for another backup, and none has brought this one's. */
     boolean isBlocked() {
-        return certificate.isEmpty() && busy.size() > config.f();
+        boolean isSettled = blocker().isPresent() || channel.nowMillis() >= nextRoundMillis;
+        return certificate.isEmpty() && busy.size() > config.f() && isSettled;
+    }
+
+    /** The client whose backup blocks this one, if a correct replica has named it. */
+    Optional<ClientId> blocker() {
+        return busy.values().stream()
+                .filter(named -> Collections.frequency(busy.values(), named) > config.f())
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     /** Empty until it is time to go on. */
@@ -110,7 +128,15 @@ final class HeadFetch {
         return isSettled ? certificate : Optional.empty();
     }
 
+    /** The longest offers, one after the other. Each gets an equal share of the file's room, and loses its oldest frames. */
     List<Bytes> handovers() {
-        return handovers;
+        List<List<Bytes>> longest = offers.stream()
+                .sorted(Comparator.comparingInt(offer -> -offer.size()))
+                .limit(config.f() + 1L)
+                .toList();
+        return longest.stream()
+                .flatMap(offer ->
+                        offer.stream().skip(Math.max(0, offer.size() - BackupHead.MAX_HANDOVERS / longest.size())))
+                .toList();
     }
 }

@@ -22,6 +22,15 @@ import java.util.TreeMap;
 
 /** A {@link BackupHead} as records, and back. */
 final class HeadRecords {
+    /** For all but the list of clients. */
+    private static final int FREE_SEPARATORS = 10_000;
+
+    /** A client has one in 14 bytes. */
+    private static final int BYTES_FOR_A_SEPARATOR = 12;
+
+    /** Longer than a USIG's identity. */
+    private static final int MAX_LINE = 256 << 10;
+
     private HeadRecords() {}
 
     static void write(BackupHead head, RecordOutput out) throws IOException {
@@ -77,12 +86,26 @@ final class HeadRecords {
 
     private static ClusterConfig configuration(RecordInput in) throws IOException {
         Bytes yaml = in.require(RecordKind.CONFIGURATION);
+        String text = new String(yaml.unsafeArray(), StandardCharsets.UTF_8);
+        if (!isCheapToParse(text)) {
+            throw in.malformed("is not a configuration as Quorate writes it");
+        }
         try {
-            return ClusterConfig.parse(new String(yaml.unsafeArray(), StandardCharsets.UTF_8));
+            return ClusterConfig.parse(text);
         } catch (ConfigException e) {
             throw new InvalidBackupException(
                     "this release cannot read the backup's configuration: use the release that wrote the backup");
         }
+    }
+
+    /**
+     * The text is parsed before anything vouches for it. YAML needs hundreds of bytes for each value, and quadratic time for a long
+     * one. So a forged text may have no more values, and no longer ones, than a real configuration of its length.
+     */
+    private static boolean isCheapToParse(String yaml) {
+        long separators = yaml.chars().filter(c -> "\r\n,:?-[{".indexOf(c) >= 0).count();
+        return separators <= FREE_SEPARATORS + yaml.length() / BYTES_FOR_A_SEPARATOR
+                && yaml.lines().allMatch(line -> line.length() <= MAX_LINE);
     }
 
     private static List<Bytes> all(RecordInput in, RecordKind kind, int most) throws IOException {

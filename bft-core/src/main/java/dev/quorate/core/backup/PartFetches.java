@@ -125,7 +125,7 @@ final class PartFetches {
             return false;
         }
         source.silentSinceMillis = channel.nowMillis();
-        if (answer.content().isEmpty()) {
+        if (answer.isBusy() || answer.content().isEmpty()) {
             source.restsUntilMillis = channel.nowMillis() + config.limits().get(Limit.STATUS_INTERVAL);
             return false;
         } else if (!open.contains(part)) {

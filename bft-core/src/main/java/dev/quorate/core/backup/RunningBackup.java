@@ -129,8 +129,12 @@ public final class RunningBackup {
             fetch.ask();
             receive().ifPresent(fetch::onAnswer);
             if (fetch.isBlocked()) {
+                String whose = fetch.blocker()
+                        .map(client -> " (client " + client.value() + ")")
+                        .orElse("");
                 throw new AttemptFailedException(
-                        InvocationException.Reason.OVERLOADED, "another backup is running, or was killed a moment ago");
+                        InvocationException.Reason.OVERLOADED,
+                        "another backup is running" + whose + ", or was killed a moment ago");
             }
             certificate = fetch.certificate();
         }

@@ -1,5 +1,6 @@
 package dev.quorate.core.backup;
 
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
@@ -20,7 +21,14 @@ public final class TailCheck {
 
     /** Takes the next frame. Throws {@link InvalidBackupException} if no replica would accept it. */
     void accept(Bytes frame) throws IOException {
-        Optional<RejectionReason> rejected = tail.add(frame);
+        Optional<RejectionReason> rejected;
+        try {
+            rejected = tail.add(frame);
+        } catch (ConfigException e) {
+            // The file has named the USIG, and the message may quote its settings.
+            throw new InvalidBackupException("cannot verify the messages after the backup's checkpoint: "
+                    + e.getMessage().replaceAll("[^ -~]", "?"));
+        }
         if (rejected.isPresent()) {
             throw new InvalidBackupException("a message after the backup's checkpoint is not valid: " + rejected.get());
         }

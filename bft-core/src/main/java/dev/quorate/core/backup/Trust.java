@@ -4,7 +4,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvalidBackupException;
-import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.proof.Evidence;
 import dev.quorate.crypto.Digest;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -86,15 +86,13 @@ public interface Trust {
                 throw new InvalidBackupException("the backup is of another cluster than the configuration, whose id is "
                         + trusted.clusterId().toHex());
             }
-            ClusterConfig reached;
-            try {
-                reached = Evidence.OF_BACKUP.follow(
-                        trusted, head.handovers(), head.config().epoch().code());
-            } catch (InvalidProofException e) {
+            Optional<ClusterConfig> reached = Evidence.OF_BACKUP.reach(
+                    trusted, head.handovers(), head.config().epoch().code());
+            if (reached.isEmpty()) {
                 requireKnownState(trusted, head);
                 return false;
             }
-            if (!reached.fingerprint().equals(head.config().fingerprint())) {
+            if (!reached.get().fingerprint().equals(head.config().fingerprint())) {
                 throw new InvalidBackupException("the backup's configuration of "
                         + head.config().epoch()
                         + " differs from the trusted one: one of them was altered. Use cluster.yaml from a replica");

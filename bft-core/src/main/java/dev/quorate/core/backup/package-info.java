@@ -11,7 +11,8 @@
  *
  * <pre>
  * 1 configuration   cluster.yaml of the checkpoint's epoch, in UTF-8
- * 2 handover        up to 64: frames of the HANDOVERs that lead to that epoch, the oldest first
+ * 2 handover        up to 64: frames of the HANDOVERs that lead to that epoch, the oldest first. Several replicas'
+ *                   lists may follow each other, so a reader skips each frame that does not lead there
  * 3 certificate     the frame of a STABLE. If it is empty, no state follows: the position is 0, or a store
  *                   had no certified state
  * 4 service file    up to 16, in the order of their names: the length of the name (1), the name, the content

@@ -1,14 +1,18 @@
 package dev.quorate.core.message;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * BACKUP-PART: the answer to a {@link FetchBackup}. The client verifies the content, so it need not believe the sender.
  *
  * @param isBusy whether the replica holds a checkpoint for another session instead
- * @param content the frame of a STABLE, or a part of the state; empty if the replica cannot give it now
+ * @param content the frame of a STABLE, or a part of the state; empty if the replica cannot give it now. If it is busy, the
+ *     id of that session's client (4 bytes)
  * @param handovers beside a STABLE, the frames that lead to this epoch, the oldest first
  */
 public record BackupPart(ReplicaId replica, RequestId fetch, boolean isBusy, Bytes content, List<Bytes> handovers)
@@ -24,6 +28,22 @@ public record BackupPart(ReplicaId replica, RequestId fetch, boolean isBusy, Byt
     /** A part of the state, or nothing. */
     public BackupPart(ReplicaId replica, RequestId fetch, Bytes content) {
         this(replica, fetch, false, content, List.of());
+    }
+
+    /** The answer of a replica that holds a checkpoint for another session, which belongs to {@code holder}. */
+    public static BackupPart busy(ReplicaId replica, RequestId fetch, ClientId holder) {
+        Bytes id = Bytes.wrap(
+                ByteBuffer.allocate(Integer.BYTES).putInt(holder.value()).array());
+        return new BackupPart(replica, fetch, true, id, List.of());
+    }
+
+    /** The client that a busy replica names. */
+    public Optional<ClientId> holder() {
+        return Optional.of(content)
+                .filter(id -> isBusy && id.length() == Integer.BYTES)
+                .map(id -> id.unsafeBuffer().getInt())
+                .filter(id -> id >= 0)
+                .map(ClientId::new);
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.Optional;
 
 /** Verifies the HANDOVERs and the certificate that lead from a trusted configuration to the root of a state. */
 public final class Evidence {
@@ -40,7 +41,7 @@ public final class Evidence {
     }
 
     /** The configuration of the epoch with this code. Handovers from before the trusted one are skipped. */
-    public ClusterConfig follow(ClusterConfig trusted, List<Bytes> handovers, long epoch) throws InvalidProofException {
+    ClusterConfig follow(ClusterConfig trusted, List<Bytes> handovers, long epoch) throws InvalidProofException {
         if (Epoch.isBefore(epoch, trusted.epoch().code())) {
             throw new InvalidProofException(
                     RejectionReason.WRONG_EPOCH,
@@ -49,14 +50,7 @@ public final class Evidence {
         }
         ClusterConfig config = trusted;
         for (Bytes frame : handovers) {
-            Envelope envelope = envelope(frame, MessageType.HANDOVER);
-            long ended = envelope.membershipEpoch();
-            long current = config.epoch().code();
-            if (Epoch.haveSameNumber(ended, current) && !Epoch.isBefore(ended, current)) {
-                config = next(
-                        config,
-                        validate(frame, envelope, config).as(Handover.class).message());
-            }
+            config = after(config, frame);
         }
         if (config.epoch().code() != epoch) {
             throw new InvalidProofException(
@@ -65,6 +59,32 @@ public final class Evidence {
                             + trusted.epoch() + ": check it with a later configuration");
         }
         return config;
+    }
+
+    /** The same for frames that nobody has verified: each one that does not lead towards the epoch is skipped. Empty if none arrives. */
+    public Optional<ClusterConfig> reach(ClusterConfig trusted, List<Bytes> offered, long epoch) {
+        ClusterConfig config = trusted;
+        for (Bytes frame : offered) {
+            try {
+                ClusterConfig next = after(config, frame);
+                config = Epoch.isBefore(epoch, next.epoch().code()) ? config : next;
+            } catch (InvalidProofException e) {
+                // A faulty replica has offered it. A later frame may be the right one.
+            }
+        }
+        return Optional.of(config).filter(reached -> reached.epoch().code() == epoch);
+    }
+
+    /** The configuration to which a HANDOVER leads; the same one if the frame ends another epoch. */
+    private ClusterConfig after(ClusterConfig config, Bytes frame) throws InvalidProofException {
+        Envelope envelope = envelope(frame, MessageType.HANDOVER);
+        long ended = envelope.membershipEpoch();
+        long current = config.epoch().code();
+        return Epoch.haveSameNumber(ended, current) && !Epoch.isBefore(ended, current)
+                ? next(
+                        config,
+                        validate(frame, envelope, config).as(Handover.class).message())
+                : config;
     }
 
     private ClusterConfig next(ClusterConfig ended, Handover handover) throws InvalidProofException {

@@ -114,6 +114,14 @@ class BackupFormatTest {
     }
 
     @Test
+    void aHandoverBeyondTheBackupsEpochIsIgnored() throws IOException {
+        StableCertificate certificate = state.certificate();
+        byte[] file =
+                state.file(new BackupHead(founding, cluster.retune().handovers(), certificate, SignedState.FILES));
+        assertThat(verify(file, Trust.in(founding)).isConfigProven()).isTrue();
+    }
+
+    @Test
     void aLaterConfigurationProvesTheStateIfMoreThanFOfItsReplicasHaveSigned() throws IOException {
         byte[] file = state.file();
 
@@ -209,6 +217,20 @@ class BackupFormatTest {
         assertRefused(file, "damaged");
         file[RecordOutput.MAGIC.length() + 1] = 2;
         assertRefused(file, "has version 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,a,a,a,\n", "aaaaaaaa"})
+    void aConfigurationThatIsCostlyToParseIsRefusedFirst(String piece) throws IOException {
+        Bytes costly = text("[" + piece.repeat(1 << 16) + "]");
+        assertRefused(new Forger(state.file()).replace(0, costly).file(), "not a configuration as Quorate writes it");
+    }
+
+    @Test
+    void aLongListOfClientsIsParsed() throws IOException {
+        String client = "  - id: 1\n    key: \"" + "0".repeat(64) + "\"\n    backup: true\n";
+        Bytes clients = text("clients: *unknown\n" + client.repeat(100_000));
+        assertRefused(new Forger(state.file()).replace(0, clients).file(), "cannot read the backup's configuration");
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.Backup;
 import dev.quorate.core.BackupListener;
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Protocol;
@@ -32,6 +33,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client's side of a backup, against four played replicas with the default timeouts. */
 class RunningBackupTest {
@@ -162,6 +165,23 @@ class RunningBackupTest {
         assertTakesTheState();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, BackupPart.MAX_HANDOVERS})
+    void aLiarWithTheMostHandoversSpoilsNoProof(int count) throws Exception {
+        ClusterConfig founding = cluster.config();
+        cluster.retune().renew();
+        List<Bytes> lies = new ArrayList<>(Collections.nCopies(count - 1, text("no handover")));
+        lies.add(flipLast(cluster.handovers().get(0)));
+        replicas.behaviors.put(
+                0,
+                (fetch, right) ->
+                        replicas.deliver(new BackupPart(right.replica(), fetch.id(), false, right.content(), lies), 1));
+
+        assertThat(take().isConfigProven()).isTrue();
+        assertThat(Backup.verify(temp.resolve("backup"), founding).isConfigProven())
+                .isTrue();
+    }
+
     @Test
     void lostAnswersAndPausesAreOvercomeWithoutStartingOver() throws Exception {
         all((fetch, right) -> {
@@ -229,13 +249,15 @@ class RunningBackupTest {
     void itOutwaitsTheHoldOfAKilledBackupButOneLiarDoesNotBlockIt() throws Exception {
         all((fetch, right) -> {
             boolean isBusy = replicas.nowMillis() < 10_200 || right.replica().value() == 0;
-            BackupPart busy = new BackupPart(right.replica(), fetch.id(), true, Bytes.EMPTY, List.of());
+            BackupPart busy = BackupPart.busy(
+                    right.replica(), fetch.id(), new ClientId(right.replica().value() == 0 ? 9 : 7));
             replicas.deliver(isBusy ? busy : right, isBusy ? 1 : DELAY_MILLIS);
         });
 
         assertTakesTheState();
 
-        assertThat(retries).hasSize(4).allMatch(reason -> reason.startsWith("another backup is running"));
+        assertThat(retries).hasSize(4).allMatch(reason -> reason.startsWith("another backup is running (client 7)"));
+        assertThat(replicas.caught).isEmpty();
     }
 
     @Test

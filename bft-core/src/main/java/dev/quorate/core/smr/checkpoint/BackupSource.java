@@ -129,8 +129,10 @@ public final class BackupSource {
         boolean isOwn = hold != null && hold.isFor(fetch.id());
         if (!isOwn && !requests.mayBackUp(fetch.client())) {
             effects.reject(RejectionReason.NOT_PERMITTED, received);
-        } else if (!isOwn || !hold.at.equals(fetch.sequenceNumber())) {
-            send(new BackupPart(self, fetch.id(), hold != null && !isOwn, Bytes.EMPTY, List.of()));
+        } else if (hold != null && !isOwn) {
+            send(BackupPart.busy(self, fetch.id(), hold.request.client()));
+        } else if (hold == null || !hold.at.equals(fetch.sequenceNumber())) {
+            send(new BackupPart(self, fetch.id(), Bytes.EMPTY));
         } else if (fetch.kind() == FetchBackup.Kind.END) {
             replaceHold(null);
         } else {

@@ -165,7 +165,7 @@ class BackupSourceTest {
         reach(128);
         for (RequestId other : List.of(OTHER_SESSION, OTHER_CLIENT)) {
             order(other, 130);
-            assertThat(head(other, 128)).isEqualTo(new BackupPart(SELF, other, true, Bytes.EMPTY, List.of()));
+            assertThat(head(other, 128)).isEqualTo(BackupPart.busy(SELF, other, FIRST.client()));
             send(other, Kind.END, 128, 0, List.of());
             assertThat(checkpoints.states().leased()).containsExactly(seq(128));
         }
