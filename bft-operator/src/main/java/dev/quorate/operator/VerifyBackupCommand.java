@@ -97,7 +97,12 @@ public final class VerifyBackupCommand implements Callable<Integer> {
         if (backup.isConfigProven()) {
             out.printf(
                     "Proven: the data up to position %d, and the configuration.%n",
-                    backup.position().value());
+                    backup.checkpoint().value());
+            if (backup.position().isAfter(backup.checkpoint())) {
+                out.printf(
+                        "Not proven: that the cluster executed the later batches, up to position %d. They were validly proposed.%n",
+                        backup.position().value());
+            }
         } else {
             out.printf(
                     "Proven: the data up to position %d.%n", backup.checkpoint().value());

@@ -79,7 +79,8 @@ class RestoreCommandTest {
 
         run(0, "backup", at("old"), at("0.backup"), "--stores", "--replicas", "0");
         run(0, "backup", at("old"), at("1.backup"), "--stores", "--replicas", "1");
-        run(0, "verify-backup", at("1.backup"), "--cluster", at("old"));
+        assertThat(run(0, "verify-backup", at("1.backup"), "--cluster", at("old")))
+                .contains("Not proven: that the cluster executed the later batches");
         String said = run(0, "restore", at("new"), at("0.backup"), at("1.backup"), "--from", at("old"));
 
         assertThat(contents(directory.resolve("old"))).isEqualTo(before);
