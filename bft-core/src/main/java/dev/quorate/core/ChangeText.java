@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** What a change of a cluster does, for the people who sign it or see it happen. */
 public final class ChangeText {
-    /** More clients than this are counted, not named. */
+    /** More clients than this share one line. */
     private static final int MOST_NAMED = 10;
 
     private ChangeText() {}
@@ -182,9 +182,22 @@ public final class ChangeText {
         List<Integer> ids =
                 clients.keySet().stream().filter(which::apply).sorted().toList();
         if (ids.size() > MOST_NAMED) {
-            lines.add(ids.size() + " clients are " + what);
+            lines.add(ids.size() + " clients are " + what + ": " + ranges(ids));
         } else {
             ids.forEach(id -> lines.add("client " + id + " is " + what));
         }
+    }
+
+    /** Ascending numbers, as in {@code 1 to 10, 13}. */
+    private static String ranges(List<Integer> ids) {
+        List<String> ranges = new ArrayList<>();
+        int first = 0;
+        for (int last = 0; last < ids.size(); last++) {
+            if (last + 1 == ids.size() || ids.get(last + 1) != ids.get(last) + 1) {
+                ranges.add(ids.get(first) + (first == last ? "" : " to " + ids.get(last)));
+                first = last + 1;
+            }
+        }
+        return String.join(", ", ranges);
     }
 }

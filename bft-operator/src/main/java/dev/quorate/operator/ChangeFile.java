@@ -37,6 +37,19 @@ record ChangeFile(Path path) {
 
     /** What the change leads to. Compared with an older configuration, it could hide that it undoes a later change. */
     ClusterConfig next(SignedChange change, ClusterConfig inForce) {
+        ClusterConfig next = successor(change, inForce);
+        // Replicas accept both of these, but no command makes them, and a signer would not see them.
+        if (next.versions().isOfLaterRelease()) {
+            throw CliException.mistake(
+                    path + " leads to level " + next.versions().level()
+                            + ", so this release cannot show all that it does; use a release that speaks that level");
+        } else if (next.epoch().renewals() != 0) {
+            throw CliException.mistake(path + " sets the epoch's renewals, which no command does; do not sign it");
+        }
+        return next;
+    }
+
+    private ClusterConfig successor(SignedChange change, ClusterConfig inForce) {
         try {
             return change.next(inForce);
         } catch (IllegalArgumentException | ConfigException e) {

@@ -1,0 +1,69 @@
+package dev.quorate.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.SignedChange;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An administrator sees all that a change does, whoever has written its file. */
+class SignerSeesAllTest {
+    private static final int CLIENTS = 14;
+
+    @TempDir
+    private Path temporary;
+
+    private final Terminal terminal = new Terminal();
+    private String dir;
+    private ClusterChange change;
+
+    @BeforeEach
+    void makeAFolderWithoutAClientsKey() throws IOException {
+        ClusterFolder folder = new ClusterFolder(temporary.resolve("home"));
+        dir = folder.path().toString();
+        terminal.expect(0, "init", dir, "--clients", String.valueOf(CLIENTS));
+        for (int client = 0; client < CLIENTS; client++) {
+            Files.delete(folder.clientKey(client));
+        }
+        change = ClusterChange.of(folder.config()).fastReads(true);
+    }
+
+    private String sign(int exitCode, String yaml) throws IOException {
+        Bytes unsigned = new SignedChange(Bytes.wrap(yaml.getBytes(UTF_8)), new TreeMap<>()).encode();
+        Path file = Files.write(temporary.resolve("change"), unsigned.toArray());
+        return terminal.expect(exitCode, "sign", dir, file.toString());
+    }
+
+    @Test
+    void eachOfManyClientsIsNamed() throws IOException {
+        List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 13).forEach(id -> change.mayBackUp(new ClientId(id), true));
+
+        assertThat(sign(0, change.next().toYaml())).contains("11 clients are allowed to back up", ": 1 to 10, 13");
+    }
+
+    @Test
+    void aLevelWithKeysThatThisReleaseCannotShowIsRefused() throws IOException {
+        int level = change.inForce().versions().level();
+        String yaml = change.next().toYaml().replace("level: " + level, "level: " + (level + 1));
+
+        assertThat(sign(2, yaml + "rightOfALaterRelease: true\n")).contains("release that speaks");
+    }
+
+    @Test
+    void anEpochThatLeavesNoRoomForRejoinsIsRefused() throws IOException {
+        String yaml = change.next().toYaml().replace("  number: 1", "  number: 1\n  renewals: " + Integer.MAX_VALUE);
+
+        assertThat(sign(2, yaml)).contains("renewals");
+    }
+}
