@@ -27,6 +27,7 @@ public record Epoch(long number, long renewals, SequenceNumber begin, Digest sta
         if (number == 0 && renewals == 0 && !begin.equals(SequenceNumber.ZERO)) {
             throw new IllegalArgumentException("epoch 0 begins with the first batch");
         }
+        state = begin.equals(SequenceNumber.ZERO) ? NO_STATE : state;
     }
 
     /** An epoch of which it is not known yet when it begins. */

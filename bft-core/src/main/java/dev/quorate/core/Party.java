@@ -165,6 +165,13 @@ public record Party(Path path) {
 
     /** Can be repeated after a crash. The replica counts as new only while its key has no number, so only once. */
     private void install(ClusterFolder folder, Map<Role, Integer> numbers) throws IOException {
+        for (Map.Entry<Role, Integer> number : numbers.entrySet()) {
+            Path numbered = folder.key(number.getKey(), number.getValue());
+            if (PrivateFiles.exists(numbered) && PrivateFiles.exists(unnumberedKey(number.getKey()))) {
+                throw new ConfigException(numbered + " shows that this party has joined before: delete "
+                        + unnumberedKey(number.getKey()) + ", which is from an earlier copy of the folder");
+            }
+        }
         if (numbers.containsKey(Role.REPLICA) && PrivateFiles.exists(unnumberedKey(Role.REPLICA))) {
             folder.neverStarted(numbers.get(Role.REPLICA));
             move(unnumberedUsig(), folder.usigDirectory(numbers.get(Role.REPLICA)));

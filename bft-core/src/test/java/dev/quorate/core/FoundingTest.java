@@ -200,4 +200,28 @@ class FoundingTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(reason);
     }
+
+    @Test
+    void aReplicaThatHasRunIsNotMadeNewByAnEarlierCopyBesideItsKey() throws IOException {
+        Fingerprint agreed = Founding.of(cards).write(beta.path());
+        byte[] key = Files.readAllBytes(beta.unnumberedKey(Role.REPLICA));
+        beta.join(agreed);
+        Files.delete(folder.firstStart(1));
+
+        // The disk is lost. The operator puts back the folder of the card, and the numbered keys.
+        Files.delete(beta.path().resolve("joined"));
+        Files.write(beta.unnumberedKey(Role.REPLICA), key);
+
+        assertThatThrownBy(() -> beta.join(agreed)).hasMessageContaining("replica-1.key");
+        assertThat(folder.firstStart(1)).doesNotExist();
+    }
+
+    @Test
+    void aConfigurationKeepsItsFingerprintWhenItIsWrittenAgain() throws IOException {
+        String stateWithoutPosition = "epoch: {number: 0, begin: 0, state: \"" + "ff".repeat(32) + "\"}\n";
+        ClusterConfig sent =
+                ClusterConfig.parse(Founding.of(cards).config(temporary).toYaml() + stateWithoutPosition);
+
+        assertThat(ClusterConfig.parse(sent.toYaml()).fingerprint()).isEqualTo(sent.fingerprint());
+    }
 }

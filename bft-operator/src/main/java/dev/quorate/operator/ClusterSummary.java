@@ -40,7 +40,18 @@ record ClusterSummary(ClusterConfig config, Path folder, List<Card> cards) {
         out.printf("A change needs %s.%n", ChangeText.signatures(config));
         config.limits().changed().forEach((limit, value) -> out.println("limit " + limit.configName() + "=" + value));
         printSettings(out);
+        warnIfNotNew(out, config);
         out.printf("%nFingerprint: %s%n", Fingerprint.of(config, folder));
+    }
+
+    /** Whoever writes the file chooses the state with which a later epoch begins, and replicas fetch that state. */
+    static void warnIfNotNew(PrintWriter out, ClusterConfig config) {
+        if (!config.epoch().isFirst()) {
+            out.printf(
+                    "This is not a new, empty cluster: it goes on from data at position %d. Accept that only for a running"
+                            + " or a restored cluster.%n",
+                    config.epoch().begin().value());
+        }
     }
 
     private void printMembers(PrintWriter out) {

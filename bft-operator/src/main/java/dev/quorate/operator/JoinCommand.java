@@ -46,9 +46,17 @@ public final class JoinCommand implements Callable<Integer> {
     /** Joins, and says what the party has accepted. A program's command that starts a replica calls this, too. */
     public static void join(CommandSpec command, Path path, Fingerprint agreed) throws IOException {
         ClusterConfig config = Program.of(command).config(path);
+        boolean isFirstTime = new Party(path).isWaiting();
         ClusterFolder folder = new Party(path).join(agreed);
+        Fingerprint now = Fingerprint.of(config, path);
         PrintWriter out = command.commandLine().getOut();
-        out.println("The fingerprint matches. " + MembersCommand.summary(config) + ".");
+        String verdict = now.equals(agreed)
+                ? "The fingerprint matches. "
+                : "This folder joined with that fingerprint. Its files have changed since, and now have " + now + ". ";
+        out.println(verdict + MembersCommand.summary(config) + ".");
+        if (isFirstTime) {
+            ClusterSummary.warnIfNotNew(out, config);
+        }
         out.println("A change needs " + ChangeText.signatures(config) + ".");
         for (Role role : Role.values()) {
             folder.numbersOfKeys(role)

@@ -8,6 +8,7 @@ import dev.quorate.core.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -97,5 +98,47 @@ class FoundCommandTest {
         assertThat(folder.config().clients()).extracting(ClientInfo::mayBackUp).containsExactly(true, false);
         assertThat(new ClusterFolder(temporary.resolve("old")).config().versions())
                 .isEqualTo(Versions.FIRST);
+    }
+
+    /** The assembler appends this to the file that beta gets. */
+    private void sendWith(String appended) throws IOException {
+        makeCards();
+        found(0, "beta");
+        Files.writeString(temporary.resolve("beta/cluster.yaml"), appended, StandardOpenOption.APPEND);
+    }
+
+    @Test
+    void aPartyIsToldOfDataThatTheAssemblerHasChosen() throws IOException {
+        sendWith("epoch: {number: 1, begin: 64, state: \"" + "ab".repeat(32) + "\"}\n");
+
+        String shown = terminal.expect(0, "fingerprint", at("beta"));
+        String joined = terminal.expect(0, "join", at("beta"), "--fingerprint", Terminal.fingerprintIn(shown));
+
+        assertThat(List.of(shown, joined)).allMatch(text -> text.contains("not a new, empty cluster"));
+        assertThat(found(0, "honest")).doesNotContain("not a new");
+    }
+
+    @Test
+    void aFileCannotWriteToTheTerminalThroughAnError() throws IOException {
+        sendWith("\"\\e[2K\\e[GThe fingerprint matches.\\e[8m\": 1\n");
+
+        assertThat(terminal.expect(2, "fingerprint", at("beta")))
+                .contains("unknown key '\\x1b[2K")
+                .doesNotContain("\033");
+    }
+
+    @Test
+    void filesThatWereReplacedAfterJoiningAreNotSaidToMatch() throws IOException {
+        makeCards();
+        String agreed = Terminal.fingerprintIn(found(0, "beta"));
+        assertThat(terminal.expect(0, "join", at("beta"), "--fingerprint", agreed))
+                .contains("fingerprint matches");
+        Files.delete(temporary.resolve("beta/replica-1.new")); // As the first start does.
+
+        Files.writeString(temporary.resolve("beta/service.properties"), "owner=alpha");
+
+        assertThat(terminal.expect(0, "join", at("beta"), "--fingerprint", agreed))
+                .contains("have changed since")
+                .doesNotContain("matches");
     }
 }

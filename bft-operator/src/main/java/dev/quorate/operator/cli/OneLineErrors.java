@@ -82,7 +82,7 @@ public final class OneLineErrors implements IParameterExceptionHandler, IExecuti
     }
 
     private static void print(CommandLine command, String message) {
-        command.getErr().println(command.getCommandSpec().root().name() + ": " + message);
+        command.getErr().println(command.getCommandSpec().root().name() + ": " + Text.printable(message));
     }
 
     private String describe(Exception e, boolean canShowWhere) {

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 
 /** Bytes as one line of text. */
 public final class Text {
@@ -28,6 +29,13 @@ public final class Text {
     /** The same for text. */
     public static String escape(String text) {
         return escape(text, StandardCharsets.UTF_8, Character.MAX_CODE_POINT);
+    }
+
+    /** Escapes only what could steer a terminal. So a message may quote a hostile file, or a text that is escaped already. */
+    static String printable(String message) {
+        return message.codePoints()
+                .mapToObj(c -> isPlain(c) ? Character.toString(c) : escape(Character.toString(c)))
+                .collect(Collectors.joining());
     }
 
     private static String escape(String text, java.nio.charset.Charset charset, int lastPlain) {
