@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whatever happens to a file, the reader refuses it with a cause, or returns the true state. It throws nothing else. */
 class BackupFuzzTest {
+    private static final List<RecordKind> KINDS = List.of(RecordKind.values());
     private static final byte[] EDGES = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff, '9', '-', '\n', '[', '&'};
 
     @ParameterizedTest
@@ -89,7 +90,7 @@ class BackupFuzzTest {
                 case 3 ->
                     records.add(
                             random.nextInt(records.size() + 1),
-                            new Forger.Entry(RecordKind.values()[random.nextInt(RecordKind.values().length)], content));
+                            new Forger.Entry(KINDS.get(random.nextInt(KINDS.size())), content));
                 case 4 -> records.add(new Forger.Entry(RecordKind.TAIL, content));
                 default -> forger.replace(index, Bytes.wrap(damage(content.toArray(), random)));
             }
