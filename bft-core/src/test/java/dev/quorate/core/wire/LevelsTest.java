@@ -33,8 +33,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -63,7 +63,7 @@ class LevelsTest {
 
     @Test
     void everyFormatBelongsToALevel() throws IOException {
-        SortedSet<String> present = new TreeSet<>();
+        NavigableSet<String> present = new TreeSet<>();
         Stream.of(fields(), frames(), limits(), configurations(), states()).forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
 
