@@ -132,6 +132,9 @@ class SurvivorsTest {
         invoked.clear();
         Scenario scenario = cluster(protocol, seed);
         load(scenario, new Seed(seed).stream("disaster"));
+        if (seed % 2 == 1) {
+            rejoin(scenario, new Seed(seed).stream("rejoin"));
+        }
         int n = scenario.members().config().n();
         Disaster disaster = new Disaster(scenario, directory.resolve("run-" + seed));
         for (int one = 0; one < n; one++) {
@@ -179,6 +182,19 @@ class SurvivorsTest {
         }
         laterViews += scenario.status(0).view().number() > 0 ? 1 : 0;
         laterEpochs += scenario.config(0).epoch().isFirst() ? 0 : 1;
+    }
+
+    /** A replica loses its disk, and has just rejoined when the disaster comes. */
+    private void rejoin(Scenario scenario, Randomness random) {
+        int victim = random.below(scenario.members().config().n());
+        scenario.replica(victim).crash(Ending.POWER_LOST);
+        scenario.replica(victim).restart(false);
+        write(scenario, random.between(0, 6));
+        scenario.runUntil(
+                () -> scenario.config(victim).epoch().renewals() > 0
+                        && scenario.status(victim).rejoining().isEmpty(),
+                LATER);
+        write(scenario, random.between(0, 3));
     }
 
     /** Keeps all clients busy until so many more operations are acknowledged. */
