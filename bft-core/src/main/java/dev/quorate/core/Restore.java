@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.backup.BackupSet;
 import dev.quorate.core.backup.Seeding;
 import dev.quorate.core.backup.Trust;
@@ -9,6 +10,7 @@ import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,33 +43,41 @@ public final class Restore {
     }
 
     private final BackupSet backups;
+    private final SortedMap<String, Bytes> serviceFiles;
     private final Consumer<String> progress;
     private final Map<PublicKey, ClientId> successors = new LinkedHashMap<>();
     private Optional<SequenceNumber> upTo = Optional.empty();
 
-    private Restore(BackupSet backups, Consumer<String> progress) {
+    private Restore(BackupSet backups, SortedMap<String, Bytes> serviceFiles, Consumer<String> progress) {
         this.backups = backups;
+        this.serviceFiles = Collections.unmodifiableSortedMap(serviceFiles);
         this.progress = progress;
     }
 
     /**
      * Reads, verifies and merges backups.
      *
-     * @param old has a {@code cluster.yaml} of the old cluster that you trust. With the USIG {@code hmac}, it needs a USIG, too
+     * @param old has a {@code cluster.yaml} and the settings of the old cluster, which you trust.
+     *     With the USIG {@code hmac}, it needs a USIG, too
      * @param progress gets a line for people after each small step, on the caller's thread
      * @throws InvalidBackupException if a file is cut short, damaged, or not proven by that configuration
      */
     public static Restore of(List<Path> backups, ClusterFolder old, Consumer<String> progress) throws IOException {
         ClusterConfig trusted = old.config();
         Trust trust = Trust.in(trusted).withUsigOf(old.path());
-        return new Restore(BackupSet.read(backups, trust, Optional.of(trusted), progress), progress);
+        BackupSet merged = BackupSet.read(backups, trust, Optional.of(trusted), progress);
+        SortedMap<String, Bytes> settings = Fingerprint.settings(old.path());
+        if (settings.isEmpty()) {
+            merged.requireNoServiceFiles(old.path());
+        }
+        return new Restore(merged, settings, progress);
     }
 
     /** The same for backups of one epoch, which have this {@linkplain Backup#fingerprint fingerprint}. */
     public static Restore of(List<Path> backups, Fingerprint fingerprint, Consumer<String> progress)
             throws IOException {
-        return new Restore(
-                BackupSet.read(backups, Trust.inFingerprint(fingerprint), Optional.empty(), progress), progress);
+        BackupSet merged = BackupSet.read(backups, Trust.inFingerprint(fingerprint), Optional.empty(), progress);
+        return new Restore(merged, merged.serviceFiles(), progress);
     }
 
     /**
@@ -87,9 +97,9 @@ public final class Restore {
         return backups.config();
     }
 
-    /** The service's files in the backup, by name. No replica has signed them. */
+    /** The service's settings, by name: those in the old cluster's folder, or those that the fingerprint proves. */
     public SortedMap<String, Bytes> serviceFiles() {
-        return backups.serviceFiles();
+        return serviceFiles;
     }
 
     /** Leaves out the batches after this position, and accepts that they may have been acknowledged. */
@@ -112,7 +122,7 @@ public final class Restore {
      * cards and service. The cards' clients get new ids, unless they {@linkplain #replaceClient replace} old ones.
      *
      * @param folder has the party's {@linkplain NewCard new card}, and the service's settings. Gets {@code cluster.yaml} and the store
-     * @param old the party's folder of the old cluster. Those of its keys that count in the new cluster are copied
+     * @param old the party's folder of the old cluster. Its keys of clients and administrators are copied if they still count
      * @param service in its initial state, and not to be used afterwards
      * @throws ConfigException if the folder holds a cluster already, or the cards do not fit
      */
@@ -123,7 +133,7 @@ public final class Restore {
         ClusterConfig founded = cards.versions(oldConfig().versions()).config(folder);
         RestoredConfig.requireFit(founded, oldConfig());
         Bytes clusterId = RestoredConfig.clusterId(founded, oldConfig(), last);
-        return restore(last, target, founded, clusterId, service, (before, first) -> {
+        return restore(last, target, List.of(target.replicaOfCard(founded)), clusterId, service, (before, first) -> {
             List<ClientInfo> clients = RestoredConfig.clients(before, founded, successors);
             return RestoredConfig.of(clusterId, founded, founded.usig(), clients, before, first);
         });
@@ -142,11 +152,13 @@ public final class Restore {
         ClusterConfig members = old.config();
         if (!members.clusterId().equals(oldConfig().clusterId())) {
             throw new ConfigException(old.path() + " holds another cluster than the backup");
-        } else if (target.ownReplicas(members).size() < members.n()) {
+        } else if (!target.hasOldKeysOf(members)) {
             throw new ConfigException(old.path() + " lacks the keys of some replicas: restore from cards instead");
         }
         Bytes clusterId = ClusterConfig.newClusterId(new SecureRandom());
-        return restore(last, target, members, clusterId, service, (before, first) -> {
+        List<Integer> replicas =
+                members.replicas().stream().map(ReplicaInfo::number).toList();
+        return restore(last, target, replicas, clusterId, service, (before, first) -> {
             boolean isLater =
                     Epoch.isBefore(members.epoch().code(), before.epoch().code());
             List<ClientInfo> clients = (isLater ? before : members).clients();
@@ -163,17 +175,11 @@ public final class Restore {
     private Outcome restore(
             SequenceNumber last,
             RestoredFolder target,
-            ClusterConfig members,
+            List<Integer> replicas,
             Bytes clusterId,
             ReplicatedService service,
             Configurer configurer)
             throws IOException {
-        List<Integer> replicas = target.ownReplicas(members);
-        if (replicas.isEmpty()) {
-            throw new ConfigException(
-                    "none of the new replicas is yours. A party without a replica restores nothing: it"
-                            + " gets cluster.yaml from the others, and checks its fingerprint");
-        }
         Outcome outcome = Seeding.restore(
                 backups,
                 last,
@@ -183,7 +189,7 @@ public final class Restore {
                 replicas,
                 (before, reached, first) -> new Outcome(configurer.of(before, first), reached, replicas),
                 progress);
-        target.complete(outcome.config());
+        target.complete(outcome.config(), replicas);
         return outcome;
     }
 

@@ -27,15 +27,15 @@ final class RestoredConfig {
                     + old.signatureScheme() + ": make new cards");
         }
         for (ReplicaInfo replica : founded.replicas()) {
-            if (founded.usig().isPresent() && old.replicaWithKey(replica.key()).isPresent()) {
-                throw new ConfigException(
-                        "the card with the address " + Address.of(replica) + " is from the old cluster,"
-                                + " but MinBFT needs USIGs that were never used: its party has to make a new card");
+            if (old.replicaWithKey(replica.key()).isPresent()) {
+                throw new ConfigException("the card with the address " + Address.of(replica)
+                        + " is from the old cluster, but replicas need keys that were never used:"
+                        + " its party has to make a new card");
             }
         }
     }
 
-    /** The same for all parties, and different from the old one even if all cards are the old ones. */
+    /** The same for all parties, and different from that of a cluster that is founded with the same cards. */
     static Bytes clusterId(ClusterConfig founded, ClusterConfig old, SequenceNumber last) {
         Digest digest = Digest.sha256(
                 DOMAIN,

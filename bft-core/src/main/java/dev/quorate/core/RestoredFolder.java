@@ -47,16 +47,27 @@ final class RestoredFolder {
         return folder;
     }
 
-    /** The numbers of the replicas whose keys are on this party's card, or in its old folder. */
-    List<Integer> ownReplicas(ClusterConfig members) throws IOException {
+    /**
+     * The number of the replica on the folder's card. A card joins a cluster only once, so a replica that has voted there cannot be
+     * given a second first start.
+     */
+    int replicaOfCard(ClusterConfig members) throws IOException {
         Party party = new Party(folder.path());
-        Optional<Integer> ofCard = party.isWaiting()
-                ? Optional.ofNullable(party.numbers(members).get(Card.Role.REPLICA))
-                : Optional.empty();
-        return members.replicas().stream()
-                .filter(replica -> oldKeys.containsKey(replica.key()) || ofCard.equals(Optional.of(replica.number())))
-                .map(ReplicaInfo::number)
-                .toList();
+        if (!party.isWaiting()) {
+            throw new ConfigException(folder.path() + " has no new card: name the folder in which you have made it");
+        }
+        Card card = party.card();
+        if (card.key(Card.Role.REPLICA).flatMap(members::replicaWithKey).isEmpty()) {
+            throw new ConfigException(
+                    "none of the new replicas is that of " + card.name() + ": name all cards. A party without"
+                            + " a replica restores nothing: it gets cluster.yaml from the others, and checks its fingerprint");
+        }
+        return party.numbers(members).get(Card.Role.REPLICA);
+    }
+
+    /** Whether the old folder has the keys of all these replicas. */
+    boolean hasOldKeysOf(ClusterConfig members) {
+        return members.replicas().stream().map(ReplicaInfo::key).allMatch(oldKeys::containsKey);
     }
 
     /** Makes a USIG of the same kind for each of these members, if they have USIGs. */
@@ -78,9 +89,14 @@ final class RestoredFolder {
         }
     }
 
-    /** Copies the old keys that {@code config} lists, and writes it. The keys of a card get their numbers when the party joins. */
-    void complete(ClusterConfig config) throws IOException {
-        for (ReplicaInfo replica : config.replicas()) {
+    /**
+     * Copies the old keys that {@code config} lists, and writes it. The keys of a card get their numbers when the party joins.
+     *
+     * @param replicas the numbers of those that have stores here
+     */
+    void complete(ClusterConfig config, List<Integer> replicas) throws IOException {
+        for (int number : replicas) {
+            ReplicaInfo replica = ClusterFolder.replica(config, number);
             if (copy(replica.key(), folder.replicaKey(replica.number()))) {
                 folder.neverStarted(replica.number());
                 PrivateFiles.giveToFolderOwner(folder.usigDirectory(replica.number()));

@@ -123,6 +123,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     : restore.withCards(founding(loaded), path, old, service());
             progress.end();
             explain(outcome, restore.oldConfig(), loaded);
+            InitCommand.warnIfNoFaultIsTolerated(spec, outcome.config());
             return 0;
         } finally {
             progress.end();
@@ -137,6 +138,10 @@ public final class RestoreCommand implements Callable<Integer> {
             throw CliException.mistake("--threshold and --replace-client need --cards");
         } else if ((upTo != null && upTo < 0) || successors.keySet().stream().anyMatch(id -> id < 0)) {
             throw CliException.mistake("positions and client ids are never negative");
+        } else if (Files.isRegularFile(path)) {
+            throw CliException.mistake(path + " is a file; name the new folder first, and then the backups");
+        } else if (from != null && Files.isRegularFile(from)) {
+            throw CliException.mistake(from + " is a file; --from needs the folder with the old cluster.yaml");
         } else if (PrivateFiles.exists(new ClusterFolder(path).configFile())) {
             throw CliException.mistake(path + " holds a cluster already: restore into a new folder");
         } else if (service.isEmpty()
@@ -166,13 +171,16 @@ public final class RestoreCommand implements Callable<Integer> {
                 : Program.of(spec).service(path).orElseThrow();
     }
 
-    /** The old folder's settings come before the backup's, which nobody has signed. A file that is there already stays. */
+    /** The old folder's settings come first, because a client's backup may have none. */
     private void copySettings(Restore restore) throws IOException {
         Files.createDirectories(path);
         SortedMap<String, Bytes> settings = from == null ? new TreeMap<>() : Fingerprint.settings(from);
+        SortedMap<String, Bytes> present = Fingerprint.settings(path);
         for (Map.Entry<String, Bytes> file : (settings.isEmpty() ? restore.serviceFiles() : settings).entrySet()) {
             Path target = path.resolve(file.getKey());
-            if (file.getKey().toLowerCase(Locale.ROOT).endsWith(SETTINGS) && !PrivateFiles.exists(target)) {
+            if (!present.getOrDefault(file.getKey(), file.getValue()).equals(file.getValue())) {
+                throw CliException.mistake(target + " differs from the old cluster's file: delete it");
+            } else if (file.getKey().toLowerCase(Locale.ROOT).endsWith(SETTINGS) && !PrivateFiles.exists(target)) {
                 PrivateFiles.sync(Files.write(target, file.getValue().toArray()));
             }
         }
@@ -184,9 +192,14 @@ public final class RestoreCommand implements Callable<Integer> {
         out.printf(
                 "Restored the data up to position %d into %s.%n",
                 outcome.position().value(), path);
-        out.printf(
-                "It has every acknowledged write if the backups were read from %d intact stores of stopped replicas.%n",
-                StoppedStores.storesNeeded(old));
+        if (upTo == null) {
+            out.printf(
+                    "It has every acknowledged write if the cluster last had %d replicas, and the backups were read from %d"
+                            + " intact stores of these.%n",
+                    old.n(), StoppedStores.storesNeeded(old));
+        } else {
+            out.printf("Later writes were given up, although they may have been acknowledged.%n");
+        }
         out.printf(
                 "The new cluster has %d %s replicas, and begins with %s after position %d.%n",
                 config.n(),

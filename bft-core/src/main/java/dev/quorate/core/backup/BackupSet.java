@@ -32,7 +32,10 @@ public final class BackupSet {
     /** The file whose state the tail continues. */
     private final VerifiedFile base;
 
-    private BackupSet(ClusterConfig config, Tail tail, VerifiedFile base) {
+    private final List<VerifiedFile> files;
+
+    private BackupSet(List<VerifiedFile> files, ClusterConfig config, Tail tail, VerifiedFile base) {
+        this.files = files;
         this.config = config;
         this.tail = tail;
         this.base = base;
@@ -60,14 +63,24 @@ public final class BackupSet {
         }
         Tail tail = new Tail(config, trust.usig());
         for (VerifiedFile file : files) {
-            if (file.config().fingerprint().equals(config.fingerprint())) {
+            if (BY_EPOCH.compare(file.config(), config) == 0) {
+                requireSameConfig(file, newest);
                 if (!newest.isConfigProven() && file.tail().hasBatches()) {
                     throw unproven(file, trusted.orElseThrow());
                 }
                 tail.addAll(file.tail());
             }
         }
-        return new BackupSet(config, tail, base(files, tail, config));
+        return new BackupSet(files, config, tail, base(files, tail, config));
+    }
+
+    /** Otherwise the order of the files would decide whose data counts. */
+    private static void requireSameConfig(VerifiedFile file, VerifiedFile newest) throws InvalidBackupException {
+        if (!file.config().fingerprint().equals(newest.config().fingerprint())) {
+            throw new InvalidBackupException(file.path() + " and " + newest.path()
+                    + " have different configurations of " + file.config().epoch()
+                    + ", so one was altered. Verify each with cluster.yaml or the fingerprint of that epoch");
+        }
     }
 
     /** A renewal changes nothing that the new cluster takes over, so a later or earlier one proves the rest. */
@@ -113,9 +126,21 @@ public final class BackupSet {
         return config;
     }
 
-    /** The service's files, which no replica has signed. */
+    /** The service's files in one of the backups. No replica has signed them, so only a fingerprint proves them. */
     public SortedMap<String, Bytes> serviceFiles() {
         return base.head().serviceFiles();
+    }
+
+    /** Throws if a backup has service files, and so suggests that {@code folder}, which has none, has lost them. */
+    public void requireNoServiceFiles(Path folder) throws InvalidBackupException {
+        for (VerifiedFile file : files) {
+            if (!file.head().serviceFiles().isEmpty()) {
+                throw new InvalidBackupException(file.path() + " has the settings "
+                        + file.head().serviceFiles().keySet()
+                        + ", which nobody has signed, and " + folder + " has none. Put your own copies there,"
+                        + " or use the fingerprint that you recorded. If the cluster had none, distrust the file");
+            }
+        }
     }
 
     /** The position of the state. */
@@ -133,11 +158,14 @@ public final class BackupSet {
         return tail.certificates().lastKey();
     }
 
-    /** The first position up to {@code last} whose batch has a time that replicas with this clock would refuse. */
+    /**
+     * The first position up to {@code last} whose batch has a time that replicas with this clock would refuse. Batches up to a stable
+     * checkpoint are judged by its state instead: an invented one there must not look like a reason to give up the true ones.
+     */
     public Optional<SequenceNumber> firstInFuture(SequenceNumber last, long nowMillis) {
         Readings clock = new Readings(config.limits());
         clock.onClock(nowMillis);
-        return Stream.iterate(checkpoint().next(), at -> !at.isAfter(last), SequenceNumber::next)
+        return Stream.iterate(tail.certificates().floorKey(last).next(), at -> !at.isAfter(last), SequenceNumber::next)
                 .filter(at -> clock.isInFuture(tail.batch(at).orElseThrow().values()))
                 .findFirst();
     }

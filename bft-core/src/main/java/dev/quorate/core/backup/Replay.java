@@ -79,6 +79,11 @@ final class Replay {
             execute(at, tail.batch(at).orElseThrow(), true);
         }
         SequenceNumber reached = execution.executed();
+        SequenceNumber stable = tail.certificates().floorKey(last);
+        if (stable.isAfter(reached)) {
+            // The replicas went on in this epoch, so they did not execute the batch that has ended it here.
+            throw anotherState(stable);
+        }
         while (!execution.hasEnded() && !isAtRest()) {
             execute(execution.executed().next(), Batches.nullBatch(), false);
         }
@@ -139,10 +144,15 @@ final class Replay {
     private static void requireCertified(StableCertificate certificate, StateImage image) throws IOException {
         SequenceNumber at = certificate.sequenceNumber();
         if (!image.root(at).equals(certificate.root())) {
-            throw new InvalidBackupException("executing the batches up to position " + at.value()
-                    + " gives another state than the replicas have signed. Use the service and the service files that"
-                    + " they ran, and add the backups of all surviving stores");
+            throw anotherState(at);
         }
+    }
+
+    private static InvalidBackupException anotherState(SequenceNumber at) {
+        return new InvalidBackupException("executing the batches up to position " + at.value()
+                + " gives another state than the replicas have signed. Use the service and the settings that"
+                + " they ran. If you do, a faulty primary has filled a gap: make the backups of all stores"
+                + " again, together with these files");
     }
 
     private StateImage snapshot(SequenceNumber at, Bookkeeping bookkeeping) throws IOException {

@@ -58,9 +58,11 @@ final class Tail {
     /** What a backup votes for. */
     private record Choice(View view, SequenceNumber at, Digest batch) {}
 
+    private static final Comparator<Proposal> HIGHEST_VIEW =
+            Comparator.comparing(proposal -> proposal.choice().view(), Comparator.reverseOrder());
+
     /** The highest view first, and within a view the lowest counter. Only a broken USIG leaves the decision to the digest. */
-    private static final Comparator<Proposal> PREFERRED = Comparator.comparing(
-                    (Proposal proposal) -> proposal.choice().view(), Comparator.reverseOrder())
+    private static final Comparator<Proposal> PREFERRED = HIGHEST_VIEW
             .thenComparingLong(Proposal::counter)
             .thenComparing(proposal -> proposal.choice().batch());
 
@@ -188,15 +190,25 @@ final class Tail {
         return end;
     }
 
+    /**
+     * Within a view, a proposal with a correct replica's vote comes first. A sound USIG gives it the lowest counter anyway, but the
+     * owner of a USIG in software can certify another one with an old counter afterwards.
+     */
     private Optional<Proposal> chosen(SequenceNumber at) {
         return proposals.getOrDefault(at, Collections.emptyNavigableSet()).stream()
                 .filter(proposal -> followsBeginning(proposal) || hasQuorum(proposal))
-                .findFirst();
+                .min(HIGHEST_VIEW
+                        .thenComparing(proposal -> !hasCorrectVoter(proposal))
+                        .thenComparing(PREFERRED));
     }
 
     /** The proposal is the primary's vote. In PBFT, this is a prepared certificate. */
     private boolean hasQuorum(Proposal proposal) {
         return 1 + votesFor(proposal).size() >= config.protocol().quorum(config.n());
+    }
+
+    private boolean hasCorrectVoter(Proposal proposal) {
+        return 1 + votesFor(proposal).size() > config.f();
     }
 
     private Collection<Bytes> votesFor(Proposal proposal) {
@@ -231,12 +243,9 @@ final class Tail {
         for (SequenceNumber at : proposals.tailMap(low, false).keySet()) {
             chosen(at).ifPresent(proposal -> {
                 frames.add(proposal.frame());
-                if (followsBeginning(proposal)) {
-                    Optional.ofNullable(beginnings.get(proposal.choice().view()))
-                            .ifPresent(begin -> frames.add(begin.frame()));
-                } else {
-                    frames.addAll(votesFor(proposal));
-                }
+                frames.addAll(votesFor(proposal));
+                Optional.ofNullable(beginnings.get(proposal.choice().view()))
+                        .ifPresent(begin -> frames.add(begin.frame()));
             });
         }
         return List.copyOf(frames);

@@ -66,6 +66,11 @@ final class Disaster {
         return file;
     }
 
+    /** The file that a party has made from its store. */
+    Path backup(int number) {
+        return backups.get(number);
+    }
+
     /** How often the parties had to make their files again, each with those of the others. */
     int secondRounds() {
         return secondRounds;

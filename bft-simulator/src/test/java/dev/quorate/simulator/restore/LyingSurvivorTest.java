@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
@@ -15,24 +16,34 @@ import dev.quorate.core.backup.BackupWriter;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.SimService;
+import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.scenario.PlayedReplica;
 import dev.quorate.simulator.scenario.Scenario;
+import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -57,6 +68,26 @@ class LyingSurvivorTest {
 
         assertThat(restored(lie, honest).has("add x 1", "1")).isTrue();
         assertThat(restored(honest, lie).has("add x 1", "1")).isTrue();
+    }
+
+    /** The owner of a USIG in software can copy its key, and so use an old counter again. */
+    @Test
+    void norByOneFromACopyOfItsUsig() throws IOException {
+        scenario = Scenario.minbft(3).clients(2).start();
+        Sealer copy = scenario.withClonedUsig(0);
+        for (String operation : List.of("add x 1", "add x 2")) {
+            scenario.client(1).invoke(operation);
+            scenario.runUntil(scenario.client(1)::isIdle, Duration.ofMinutes(1));
+        }
+        Batch other = batch("add x 4");
+        Path lie = file(
+                0,
+                copy.seal(new MinPrepare(
+                        new ReplicaId(0), View.ZERO, new SequenceNumber(2), other.digest(), 0, Optional.of(other))));
+        Disaster disaster = new Disaster(scenario, directory.resolve("parties"));
+
+        assertThat(restored(lie, disaster.backup(1), disaster.backup(2)).has("add x 2", "3"))
+                .isTrue();
     }
 
     @Test
@@ -113,6 +144,60 @@ class LyingSurvivorTest {
         assertThatThrownBy(attempt).hasMessageContaining("time in the future").hasMessageEndingWith("up to 0");
         restore.upTo(SequenceNumber.ZERO);
         assertThatThrownBy(attempt).hasMessageContaining("lacks the keys");
+    }
+
+    /** The honest survivor proves position 8, and lacks the batches. The primary of view 0 invents them. */
+    @Test
+    void aPrimaryCannotHideAGapByEndingTheEpochBeforeIt() throws IOException {
+        scenario = Scenario.minbft(3)
+                .limit(Limit.CHECKPOINT_INTERVAL, 4)
+                .played(0, 1, 2)
+                .start();
+        UsigIdentity renewed = new UsigIdentity(
+                SimulatedUsigs.PROVIDER, 1, SimulatedUsigs.identity(0).key(), Bytes.EMPTY);
+        Rejoin rejoin = new Rejoin(new ReplicaId(0), 1, 0, Bytes.wrap(new byte[Rejoin.NONCE_BYTES]), renewed.encode());
+        Path lie = filled(8, Batches.of(scenario.played(0).seal(rejoin)));
+
+        assertThatThrownBy(() -> restored(file(0, stable(8)), lie)).hasMessageContaining("gives another state");
+    }
+
+    /** The refusal of such a time advises to give up all later batches, although they may be in the other stores. */
+    @Test
+    void norByATimeInTheFuture() throws IOException {
+        scenario = Scenario.minbft(3)
+                .limit(Limit.CHECKPOINT_INTERVAL, 4)
+                .played(0, 1, 2)
+                .start();
+        Batch late = Batches.of(
+                List.of(scenario.client(0).sign(1, "add x 1")), Long.MAX_VALUE / 2, Bytes.EMPTY, Bytes.EMPTY);
+        BackupSet merged = read(file(0, stable(8)), filled(8, late));
+
+        assertThat(merged.firstInFuture(merged.position(), 0)).isEmpty();
+        assertThat(merged.firstInFuture(new SequenceNumber(7), 0)).contains(new SequenceNumber(1));
+        assertThatThrownBy(() -> Disaster.restore(merged, directory.resolve("new")))
+                .hasMessageContaining("gives another state");
+    }
+
+    /** A backup with PREPAREs of view 0: one batch, and null batches up to {@code last}. */
+    private Path filled(int last, Batch first) throws IOException {
+        return file(
+                last,
+                IntStream.rangeClosed(1, last)
+                        .mapToObj(at -> prepare(0, 0, at, at == 1 ? first : Batches.nullBatch()))
+                        .toArray(Verified<?>[]::new));
+    }
+
+    private Verified<Stable> stable(long at) {
+        List<Signed<Checkpoint>> votes = IntStream.of(1, 2)
+                .mapToObj(id -> scenario.played(id)
+                        .seal(new Checkpoint(
+                                new ReplicaId(id),
+                                new SequenceNumber(at),
+                                Digest.sha256(Bytes.EMPTY),
+                                Collections.nCopies(3, StreamPosition.FIRST)))
+                        .signed())
+                .toList();
+        return scenario.played(1).seal(new Stable(new ReplicaId(1), new StableCertificate(votes)));
     }
 
     private Batch batch(String operation) {

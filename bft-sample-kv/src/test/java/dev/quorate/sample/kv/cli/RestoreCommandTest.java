@@ -12,6 +12,10 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.MapStatistics;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.backup.BackupHead;
+import dev.quorate.core.backup.BackupWriter;
+import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.Bytes;
@@ -25,6 +29,7 @@ import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -152,7 +157,11 @@ class RestoreCommandTest {
             options.add(at(party + "/" + party + ".card"));
         }
         Files.createDirectory(directory.resolve("public"));
-        Files.copy(folder("old").configFile(), folder("public").configFile());
+        for (String name : List.of("cluster.yaml", KvFolder.STORE_FILE, "client-0.key")) {
+            Files.copy(
+                    directory.resolve("old").resolve(name),
+                    directory.resolve("public").resolve(name));
+        }
 
         Set<String> fingerprints = new HashSet<>();
         List<String> files = new ArrayList<>(List.of(at("0.backup"), at("1.backup")));
@@ -172,33 +181,56 @@ class RestoreCommandTest {
         assertThat(folder("ann").clientKey(4)).exists(); // The old cluster had the clients 0 to 3.
         assertThat(folder("ann").config().clientNumbered(0))
                 .isEqualTo(folder("old").config().clientNumbered(0));
+        assertThat(folder("ann").clientKey(0))
+                .hasSameBinaryContentAs(folder("old").clientKey(0));
         requireKeysAndProgress("bob", 1);
         assertThat(running.values())
                 .allMatch(replica -> replica.cluster().epoch().renewals() == 0);
-        restoreAgainWithTheSameCards(protocol, options.subList(options.indexOf("--cards"), options.size()));
+        requireNoSecondFirstStart(files, options);
     }
 
-    /** Keys may stay, but a USIG may not. */
-    private void restoreAgainWithTheSameCards(Protocol protocol, List<String> cards) throws IOException {
+    /** The same files and cards give the same cluster, in which Bob's replica would contradict its votes. */
+    private void requireNoSecondFirstStart(List<String> files, List<String> options) throws IOException {
         stopAll();
         run(0, "backup", at("bob"), at("bob.backup"), "--stores");
-        String[] args = Stream.concat(
-                        Stream.of("restore", at("again"), at("bob.backup"), "--from", at("bob")), cards.stream())
+        List<String> again = new ArrayList<>(List.of("restore", at("again"), at("bob.backup"), "--from", at("bob")));
+        again.addAll(options.subList(options.indexOf("--cards"), options.size()));
+        assertThat(run(2, again.toArray(String[]::new))).contains("keys that were never used");
+
+        LocalCluster.delete(folder("bob").storeDirectory(1));
+        Files.delete(folder("bob").configFile());
+        String[] repeated = Stream.of(List.of("restore", at("bob")), files, options)
+                .flatMap(List::stream)
                 .toArray(String[]::new);
-        if (protocol == Protocol.MINBFT) {
-            assertThat(run(2, args)).contains("USIGs that were never used");
-            return;
+        assertThat(run(2, repeated)).contains("has no new card");
+        assertThat(folder("bob").firstStart(1)).doesNotExist();
+    }
+
+    @Test
+    void mistakesAreNamed() throws IOException {
+        KvFolder.create(directory.resolve("old"), Protocol.PBFT, List.of(1, 2, 3, 4), 1);
+        try (OutputStream out = Files.newOutputStream(directory.resolve("file"))) {
+            BackupHead head =
+                    new BackupHead(folder("old").config(), List.of(), StableCertificate.INITIAL, new TreeMap<>());
+            new BackupWriter(out, head).finish(SequenceNumber.ZERO);
         }
-        run(0, args);
-        ClusterConfig before = folder("bob").config();
-        ClusterConfig again = folder("again").config();
-        assertThat(again.clusterId()).isNotEqualTo(before.clusterId());
-        assertThat(again.clients()).isEqualTo(before.clients());
-        assertThat(folder("again").clientKey(1))
-                .hasSameBinaryContentAs(folder("bob").clientKey(1));
-        start("again", 1);
-        assertThat(running.values())
-                .allMatch(replica -> replica.status().rejoining().isEmpty());
+        run(0, "card", at("ann"), "ann", "127.0.0.1:5");
+        run(0, "card", at("bob"), "bob", "127.0.0.1:6");
+        String card = at("ann/ann.card");
+
+        assertThat(run(2, "restore", at("file"), at("ann"), "--from", at("old")))
+                .contains("name the new folder first");
+        assertThat(run(2, "restore", at("ann"), at("file"), "--from", at("old/cluster.yaml")))
+                .contains("needs the folder");
+        assertThat(run(2, "restore", at("bob"), at("file"), "--from", at("old"), "--cards", card))
+                .contains("name all cards");
+        // An earlier attempt has left its settings, and the user has corrected them in the old folder since.
+        new KvFolder(directory.resolve("old")).describeNewStore(7);
+        assertThat(run(2, "restore", at("bob"), at("file"), "--from", at("old"), "--cards", at("bob/bob.card")))
+                .contains(KvFolder.STORE_FILE + " differs");
+        assertThat(run(0, "restore", at("ann"), at("file"), "--from", at("old"), "--up-to", "0", "--cards", card))
+                .contains("tolerates no fault at all", "Later writes were given up")
+                .doesNotContain("every acknowledged write");
     }
 
     @Tag("long")
