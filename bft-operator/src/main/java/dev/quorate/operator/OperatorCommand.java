@@ -1,8 +1,8 @@
 package dev.quorate.operator;
 
+import dev.quorate.core.HostNames;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.operator.cli.OneLineErrors;
-import dev.quorate.transport.HostNames;
 import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;

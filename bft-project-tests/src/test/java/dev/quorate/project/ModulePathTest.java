@@ -44,7 +44,7 @@ class ModulePathTest {
 
         public class Main {
             public static void main(String[] args) throws Exception {
-                dev.quorate.transport.HostNames.cacheBriefly();
+                dev.quorate.core.HostNames.cacheBriefly();
                 ClusterFolder.Choices choices = ClusterFolder.Choices.of(Protocol.PBFT)
                         .withLimits(Limits.defaults().with(Limit.CLIENT_TIMEOUT, 120_000));
                 ClusterFolder folder = ClusterFolder.create(Path.of(args[0]), choices, List.of(args[1]), 1);

@@ -2,6 +2,7 @@ package dev.quorate.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.HostNames;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;

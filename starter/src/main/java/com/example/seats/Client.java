@@ -2,8 +2,8 @@ package com.example.seats;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.HostNames;
 import dev.quorate.objects.ObjectClient;
-import dev.quorate.transport.HostNames;
 import java.io.IOException;
 import java.nio.file.Path;
 

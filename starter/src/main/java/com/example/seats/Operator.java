@@ -1,7 +1,7 @@
 package com.example.seats;
 
+import dev.quorate.core.HostNames;
 import dev.quorate.operator.OperatorCommand;
-import dev.quorate.transport.HostNames;
 
 /** The commands that found, watch, change, back up and restore a cluster: {@code ./seats --help} */
 public final class Operator {

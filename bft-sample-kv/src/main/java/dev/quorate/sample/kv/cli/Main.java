@@ -1,9 +1,9 @@
 package dev.quorate.sample.kv.cli;
 
+import dev.quorate.core.HostNames;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.sample.kv.KvException;
-import dev.quorate.transport.HostNames;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;

@@ -1,4 +1,4 @@
-package dev.quorate.transport;
+package dev.quorate.core;
 
 import java.security.Security;
 
