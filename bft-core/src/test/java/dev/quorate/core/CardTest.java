@@ -47,6 +47,16 @@ class CardTest {
         text = Files.readString(party.cardFile());
     }
 
+    @Test
+    void aCardOfVersion1StillVerifies() throws IOException {
+        Card sample = Card.load(Path.of("src/test/resources/dev/quorate/core/cards/version-1.card"));
+
+        assertThat(sample.name()).isEqualTo("a");
+        assertThat(sample.address()).contains(Address.parse("127.0.0.1:31700"));
+        assertThat(sample.keys()).hasSize(3);
+        assertThat(sample.usig().orElseThrow().identity().provider()).isEqualTo("ed25519");
+    }
+
     static Stream<Named<Function<String, byte[]>>> savedFiles() {
         return Stream.of(
                 Named.of("as written", text -> text.getBytes(UTF_8)),

@@ -37,6 +37,7 @@ class SinceVersionTest {
         private long sum;
 
         @SinceVersion(1)
+        @SuppressWarnings("UnusedVariable") // Snapshots read it.
         private long calls;
 
         @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.Limit;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.evolution.SinceVersion;
 import org.junit.jupiter.api.Test;
@@ -13,12 +14,13 @@ import org.junit.jupiter.api.Test;
 /** Runs the example of docs/guides/upgrading.md. */
 class UpgradingGuideTest {
     /** The code that is deployed. */
-    private static final class Version0 {
-        interface Accounts {
+    static final class Version0 {
+        @KnownAs("Accounts")
+        interface FirstAccounts {
             long deposit(String account, long cents);
         }
 
-        static final class Ledger implements Accounts {
+        static final class FirstLedger implements FirstAccounts {
             private final StoredMap<String, Long> balances = new StoredMap<>();
 
             @Override
@@ -72,7 +74,7 @@ class UpgradingGuideTest {
     }
 
     private static ObjectService oldCode() {
-        return ObjectService.of(Version0.Accounts.class, Version0.Ledger::new);
+        return ObjectService.of(Version0.FirstAccounts.class, Version0.FirstLedger::new);
     }
 
     @Test

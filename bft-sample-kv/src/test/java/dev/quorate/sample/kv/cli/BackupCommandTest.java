@@ -7,7 +7,6 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.backup.BackupHead;
@@ -16,6 +15,8 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
@@ -27,7 +28,6 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that copy data, on one real cluster in this process. Its ten entries do not fit into one result. */
 class BackupCommandTest {
-    private static final List<Replica> REPLICAS = new ArrayList<>();
+    private static TestCluster cluster;
     private static KvFolder folder;
     private static String dir;
 
@@ -53,8 +53,12 @@ class BackupCommandTest {
         folder = KvFolder.create(home.resolve("cluster"), choices, Ports.next(4), 3);
         new ClusterFolder(folder.path()).setVersions(Versions.newest(folder.store()));
         dir = folder.path().toString();
+        cluster = TestCluster.of(KeyValueStore::new)
+                .folder(folder.path())
+                .manualStart()
+                .open();
         for (int number = 0; number < 4; number++) {
-            REPLICAS.add(new ClusterFolder(folder.path()).start(number, folder.store()));
+            cluster.start(number, folder.store());
         }
         try (KvClient kv = folder.connect(folder.config(), 0)) {
             for (int i = 0; i < 10; i++) {
@@ -63,14 +67,9 @@ class BackupCommandTest {
         }
     }
 
-    /** An interrupted thread does not wait for a last checkpoint. */
     @AfterAll
     static void stop() {
-        for (Replica replica : REPLICAS) {
-            Thread.currentThread().interrupt();
-            replica.close();
-            Thread.interrupted();
-        }
+        cluster.close();
     }
 
     private static Bytes text(String text) {

@@ -47,7 +47,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and rejoined. All replicas were killed in epoch 1.1, with the last four writes in the log only. In {@code synced} the trusted
  * counters have files of their own. The clusters of {@code f9dd009b} were killed in the first epoch, with the last six writes and
  * their RESULTS in the log only. The cluster of {@code c7b98b14} was restarted, and killed at the end. Its entries are in the map:
- * in RocksDB at replicas 0 and 1, and in journals at the others.
+ * in RocksDB at replicas 0 and 1, and in journals at the others. The cluster of {@code 8af98cb2} was founded from cards at level 2,
+ * had a limit changed instead of a restart, and was killed.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -83,7 +84,8 @@ class EarlierReleasesTest {
                 "58424897-minbft-synced",
                 "f9dd009b-pbft",
                 "f9dd009b-minbft-synced",
-                "c7b98b14-pbft-map"
+                "c7b98b14-pbft-map",
+                "8af98cb2-minbft-level-2"
             })
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
         KvFolder folder = unpack(release);
