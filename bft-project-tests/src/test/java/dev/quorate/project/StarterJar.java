@@ -30,7 +30,8 @@ final class StarterJar {
                         Attributes.Name.CLASS_PATH,
                         Programs.classPath().stream()
                                 .filter(entry -> !entry.endsWith("test-classes"))
-                                .filter(entry -> !entry.toString().contains("bft-sample-kv")) // It has a logback.xml, too.
+                                // The sample has a logback.xml, too.
+                                .filter(entry -> !entry.toString().contains("bft-sample-kv"))
                                 .map(entry -> entry.toUri().toString())
                                 .collect(Collectors.joining(" ")));
         Path manifestFile = folder.resolve("manifest");

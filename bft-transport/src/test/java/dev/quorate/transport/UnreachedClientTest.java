@@ -52,7 +52,9 @@ class UnreachedClientTest {
     private static ClusterConfig changed(
             ClusterConfig config, List<ReplicaInfo> replicas, List<ClientInfo> clients, Limits limits) {
         return new ClusterConfig(
-                config.clusterId(), config.protocol(), config.signatureScheme(), replicas, clients, limits);
+                        config.clusterId(), config.protocol(), config.signatureScheme(), replicas, clients, limits)
+                .withAdministrators(config.administrators())
+                .withVersions(config.versions());
     }
 
     @Test

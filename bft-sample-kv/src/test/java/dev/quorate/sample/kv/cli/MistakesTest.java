@@ -49,7 +49,7 @@ class MistakesTest {
         cas DIR a b                     | specify one of these
         replica DIR 0 --http x          | 'x' is not a port, or an address of this machine and a port
         dash DIR --http 127.0.0.1:70000 | '127.0.0.1:70000' is not a port
-        scan DIR --limit 0              | the limit of a scan is 0, but has to be from 1 to 10000
+        scan DIR --limit 0              | --limit must be at least 1, not 0
         init DIR                        | is there already and not empty
         init DIR/cluster.yaml           | is there already, and is not a folder
         init NEW --protocol minbft --usig tpm | no USIG provider on the class path has the name 'tpm'; known:
