@@ -7,6 +7,8 @@ import dev.quorate.core.ClientId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +37,8 @@ public final class AdminsCommand implements Callable<Integer> {
     @Option(
             names = "--admins",
             paramLabel = "K",
-            description = "How many administrators there will be (default: one for each --key, or 1).")
+            description =
+                    "How many administrators there will be (default: one for each --key). Required to replace several without --key.")
     private Integer admins;
 
     @Option(
@@ -120,7 +123,21 @@ public final class AdminsCommand implements Callable<Integer> {
         }
         int needed = threshold == null ? 1 : threshold;
         InitCommand.requireRange("--threshold", needed, 1, count);
-        options.carryOut(spec, pending -> pending.change().administrators(needed, keys(pending, count)));
+        options.carryOut(spec, pending -> {
+            requireIntent(pending.inForce().administrators());
+            pending.change().administrators(needed, keys(pending, count));
+        });
+    }
+
+    /** Without options, other commands only show something. This one would hand the cluster to a single key. */
+    private void requireIntent(Administrators current) {
+        if (admins == null && madeElsewhere.isEmpty() && current.keys().size() > 1) {
+            throw CliException.mistake("nothing has been changed: this would replace all "
+                    + current.keys().size() + " administrators with one new key. To do that, add --admins 1."
+                    + " To change only the threshold, add --keep. To see them, run: "
+                    + Program.of(spec).startedAs() + " fingerprint "
+                    + Text.quote(options.folder().path()));
+        }
     }
 
     private List<PublicKey> keys(PendingChange pending, int count) throws IOException {

@@ -54,7 +54,8 @@ record ChangeFile(Path path) {
             return change.next(inForce);
         } catch (IllegalArgumentException | ConfigException e) {
             throw CliException.mistake(
-                    path + " does not apply to this cluster.yaml; is that the current one? "
+                    path
+                            + " does not apply to this cluster.yaml; is that the current one? Has the change been applied already? If not: "
                             + Text.escape(e.getMessage()),
                     e);
         }

@@ -3,8 +3,10 @@ package dev.quorate.operator;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -45,10 +47,25 @@ public final class KeysCommand implements Runnable {
 
         @Override
         public Integer call() throws IOException {
+            if (Files.isRegularFile(file)) {
+                makeRoom();
+            }
             spec.commandLine()
                     .getOut()
                     .println(ClusterFolder.newKey(file).encoded().toHex());
             return 0;
+        }
+
+        /** A client that was idle during its rotation still has the key in force under the name of the next one. */
+        private void makeRoom() throws IOException {
+            ClusterFolder folder = new ClusterFolder(file.toAbsolutePath().getParent());
+            if (Files.exists(folder.configFile())) {
+                folder.keep(folder.config());
+            }
+            if (Files.exists(file)) {
+                throw CliException.mistake(Text.quote(file) + " exists already, and a key is never overwritten."
+                        + " Delete it only if neither the cluster nor a waiting change has that key");
+            }
         }
     }
 

@@ -72,12 +72,35 @@ class SeveralAdministratorsTest {
                 .contains("pipelineDepth is 3", "2 of the 2 signatures");
     }
 
+    @Test
+    void aForgottenOptionDoesNotReplaceTheAdministrators() {
+        assertThat(terminal.expect(2, "admins", dir)).contains("--admins 1", "fingerprint");
+        assertThat(terminal.expect(2, "admins", dir, "--threshold", "1")).contains("--keep");
+        assertThat(Path.of(change(1))).doesNotExist();
+
+        assertThat(terminal.expect(1, "admins", dir, "--admins", "1")).contains("1 of 1 administrators");
+    }
+
+    /** Whoever is told that the file is in the way would delete the client's only key. */
+    @Test
+    void aSecondNewKeyKeepsTheOneInForce() throws IOException {
+        Path key = second.clientKey(0);
+        Path next = ClusterFolder.next(key);
+        Files.copy(cluster.folder().clientKey(0), next, StandardCopyOption.COPY_ATTRIBUTES);
+
+        terminal.expect(0, "keys", "new", next.toString());
+        assertThat(terminal.expect(2, "keys", "new", next.toString())).contains("never overwritten");
+
+        assertThat(key).hasSameBinaryContentAs(cluster.folder().clientKey(0));
+    }
+
     /** Compared with the old file, a change that sets the limit back would seem not to touch it. */
     @Test
     void nobodySignsWithAnOldConfiguration() throws Exception {
         terminal.expect(1, "limits", "set", dir, "pipelineDepth=3");
         terminal.expect(0, "sign", second.path().toString(), change(1));
         terminal.expect(0, "apply", dir, change(1));
+        assertThat(terminal.expect(2, "apply", dir, change(1))).contains("applied already?");
         terminal.expect(1, "clients", "add", dir);
 
         assertThat(terminal.expect(2, "sign", second.path().toString(), change(2)))
