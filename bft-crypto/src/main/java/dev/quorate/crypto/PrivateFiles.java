@@ -144,6 +144,9 @@ public final class PrivateFiles {
             return "access to " + denied.getFile() + " was denied to user " + System.getProperty("user.name")
                     + ": check its owner and permissions, and those of the folders above it";
         }
+        if (e instanceof NoSuchFileException missing && missing.getReason() == null) {
+            return missing.getFile() + ": no such file or folder";
+        }
         if (e instanceof FileSystemException file && file.getReason() == null) {
             return e.getClass().getSimpleName().replace("Exception", "") + ": " + file.getFile();
         }

@@ -71,7 +71,8 @@ class PrivateFilesTest {
     void errorsAreExplained() {
         assertThat(PrivateFiles.explain(new AccessDeniedException("/x/lock")))
                 .contains("/x/lock", "denied", System.getProperty("user.name"), "owner");
-        assertThat(PrivateFiles.explain(new NoSuchFileException("/x/lock"))).isEqualTo("NoSuchFile: /x/lock");
+        assertThat(PrivateFiles.explain(new NoSuchFileException("/x/lock")))
+                .isEqualTo("/x/lock: no such file or folder");
         assertThat(PrivateFiles.explain(new FileSystemException("/x/lock", null, "No space left on device")))
                 .isEqualTo("/x/lock: No space left on device");
         assertThat(PrivateFiles.explain(new IOException("Input/output error"))).isEqualTo("Input/output error");

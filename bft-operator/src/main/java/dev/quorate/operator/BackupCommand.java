@@ -112,7 +112,8 @@ public final class BackupCommand implements Callable<Integer> {
                     + " clients backup " + folder + " " + number;
         }
         return failure.reason() == InvocationException.Reason.TIMEOUT
-                ? failure.getMessage() + "; what runs: " + program + " status " + folder
+                ? "too few replicas answer; check with: " + program + " status " + folder
+                        + ". If they have been stopped, add --stores"
                 : failure.getMessage();
     }
 

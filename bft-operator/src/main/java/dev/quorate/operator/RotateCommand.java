@@ -9,7 +9,6 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
-import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,8 +166,9 @@ final class RotateCommand implements Callable<Integer> {
 
     private void requireHere(PendingChange pending, Member member) {
         Path file = member.file(pending.folder());
-        String advice = "on the member's machine, run '%s keys new %s.next', and give what it shows with --key"
-                .formatted(Program.of(spec).startedAs(), Text.quote(file));
+        String advice =
+                "on the member's machine, run '%s keys new DIR/%s.next' with its folder as DIR, and give what it shows with --key"
+                        .formatted(Program.of(spec).startedAs(), file.getFileName());
         if (!Files.exists(file)) {
             throw CliException.mistake(file + " is not here: " + advice);
         }

@@ -59,9 +59,9 @@ final class StatusTable {
         answers.values()
                 .forEach(status -> status.rejoining()
                         .ifPresent(from -> lines.add("replica " + number(config, status.replica())
-                                + " has lost its memory, and only listens until "
+                                + " has lost its store, and does not vote until "
                                 + (from.value() == 0
-                                        ? "its wish to rejoin is ordered"
+                                        ? "a quorum has ordered its rejoin"
                                         : "the checkpoint at " + from.value() + " is stable"))));
         for (ReplicaInfo replica : config.replicas()) {
             ReplicaHealth found = health.health(replica.id());
