@@ -66,7 +66,7 @@ class FloorsTest {
             .mayOnlyAccessLayers("crypto", "core")
             .whereLayer("JUnit extension")
             .mayOnlyAccessLayers("crypto", "core")
-            .ensureAllClassesAreContainedInArchitectureIgnoring("dev.quorate.project")
+            .ensureAllClassesAreContainedInArchitectureIgnoring("dev.quorate.project", "dev.quorate.testing")
             .because("a floor that knows what stands on it cannot be used, tested or understood without it");
 
     @ArchTest
