@@ -2,10 +2,12 @@ package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Limit;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
@@ -112,9 +114,17 @@ public final class Departure {
                             amnesic,
                             !amnesic,
                             new TreeMap<>(),
-                            parts.carryover())));
+                            carryover())));
             done = true;
         }
+    }
+
+    /** Doublings belong to the timeout that was too short. They would multiply one that administrators have just raised. */
+    private Carryover carryover() {
+        Carryover learned = parts.carryover();
+        return next.limits().get(Limit.VIEW_TIMEOUT) == config.limits().get(Limit.VIEW_TIMEOUT)
+                ? learned
+                : new Carryover(0, learned.paces(), learned.chunks());
     }
 
     /** The last state of the epoch is stable, and in the store of this replica. */

@@ -4,6 +4,7 @@ import static dev.quorate.core.Unsigned.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
@@ -73,6 +74,20 @@ class DepartureStepsTest extends TestParts {
         assertThat(memory).isEqualTo(new Event.Recovered(new TreeMap<>(), List.of(), false, true, Map.of(), learned));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
+    }
+
+    @Test
+    void aNewViewTimeoutIsNotMultipliedByTheDoublingsOfTheOldOne() {
+        List<Carryover.Pace> paces = List.of(new Carryover.Pace(id(0), 5, 1));
+        parts.inherit(new Carryover(6, paces, new TreeMap<>()));
+        String next = ClusterChange.of(keys.config())
+                .limit(Limit.VIEW_TIMEOUT, 7_000)
+                .next()
+                .toYaml();
+
+        departure.onHandover(handover(Bytes.wrap(next.getBytes(StandardCharsets.UTF_8))));
+
+        assertThat(ends().get(0).memory().carryover()).isEqualTo(new Carryover(0, paces, new TreeMap<>()));
     }
 
     @Test
