@@ -286,16 +286,20 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * The number of the client that this folder uses by default: the lowest one whose key is here. Keys of revoked
+     * The number of the client that this folder uses by default: the only one whose key is here, or else 0. Keys of revoked
      * clients count only if there is no other.
      *
-     * @throws ConfigException if there is no client's key
+     * @throws ConfigException if there is no client's key, or there are several and none is that of client 0
      */
     public int ownClient(ClusterConfig cluster) throws IOException {
         List<Integer> all = numbersOfKeys(Role.CLIENT);
         Set<Integer> ids =
                 cluster.clients().stream().map(client -> client.id().value()).collect(Collectors.toSet());
         List<Integer> admitted = all.stream().filter(ids::contains).toList();
+        if (admitted.size() > 1 && admitted.get(0) != 0) {
+            throw new ConfigException("there is no key file " + clientKey(0) + ", but " + admitted.size()
+                    + " other clients have keys there; choose one by its number (--client)");
+        }
         return first(admitted.isEmpty() ? all : admitted, Role.CLIENT);
     }
 

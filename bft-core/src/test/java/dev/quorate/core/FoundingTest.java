@@ -74,8 +74,6 @@ class FoundingTest {
 
         assertThat(folder.ownReplica()).isEqualTo(1);
         assertThat(folder.ownClient(folder.config())).isEqualTo(1);
-        ClusterFolder.newKey(folder.clientKey(2)); // As after a restore, which adds the client of a new card.
-        assertThat(folder.ownClient(folder.config())).isEqualTo(1);
         assertThat(folder.signers(folder.config())).hasSize(1);
         assertThat(folder.usigDirectory(1)).isNotEmptyDirectory();
         Files.writeString(

@@ -18,7 +18,7 @@ public final class ClientKey {
     @Option(
             names = "--client",
             paramLabel = "N",
-            description = "Which client's key to use (default: the lowest number in DIR).")
+            description = "Which client's key to use (default: the only one in DIR, or else 0).")
     private Integer client;
 
     /** What the commands of a shell share. */
