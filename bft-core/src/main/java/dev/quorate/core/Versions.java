@@ -73,7 +73,7 @@ public record Versions(int level, int service) {
             throw new ConfigException(
                     "the cluster is at service version " + service + ", and this code needs version "
                             + code.oldestServiceVersion()
-                            + ": raise the service version with the previous code first. If the cluster is further, start this replica with the current cluster.yaml");
+                            + ": raise the service version with the previous code first. If it was raised already, start this replica with the current cluster.yaml");
         }
     }
 }

@@ -62,7 +62,7 @@ public final class Dialer {
     private long openedNanos;
     private boolean closed;
     private boolean saidUnreachable;
-    /** Whether the target has just given an answer that will hardly change. */
+    /** Whether the target has just given an answer that a quick retry would not change. */
     private boolean isAnswered;
     /** The last one that did not open a connection. Written on the event loop only. */
     private volatile Optional<Hello> answer = Optional.empty();

@@ -110,7 +110,7 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
                     RejectionReason.MALFORMED,
                     "it speaks wire version " + version + ", and this side " + own.version + ": "
                             + (version < own.version
-                                    ? "its release is from before levels. Upgrade it; such replicas all at once"
+                                    ? "its release is from before levels. Upgrade all replicas together, and then the clients"
                                     : "upgrade this side")));
         }
         if (half(0) != own.half(0)) {
@@ -122,7 +122,7 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
             return Optional.of(new Refusal(
                     RejectionReason.FOREIGN_CLUSTER,
                     "its configuration of " + Epoch.nameOf(session) + " has another fingerprint: compare the two"
-                            + " files cluster.yaml, which may differ only in addresses"));
+                            + " cluster.yaml files, which may differ only in addresses"));
         }
         return Optional.empty();
     }

@@ -167,7 +167,7 @@ public final class ServiceRunner {
                 map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE));
     }
 
-    /** A failure stops the replica: no state that it could go on with would be of the version that the configuration names. */
+    /** A failure stops the replica: the next configuration needs the migrated state. */
     private void migrate(int next, SequenceNumber at) {
         requireCodeFor(next);
         LOG.info("The service migrates to version {} at {}", next, at);
