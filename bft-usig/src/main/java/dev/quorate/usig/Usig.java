@@ -2,7 +2,9 @@ package dev.quorate.usig;
 
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * A trusted counter, opened by one replica: the <em>Unique Sequential Identifier Generator</em> of Veronese et al. 2013,
@@ -70,6 +72,31 @@ public interface Usig extends AutoCloseable {
 
     /** How many identifiers may be unconfirmed at once; at least 1. */
     int maxUnconfirmed();
+
+    /**
+     * Whether {@link #createUi} or {@link #confirm} may wait for a device, a disk or another process. A replica calls such a USIG
+     * from a thread of its own, one call at a time, and goes on meanwhile. Return false only if both take microseconds.
+     */
+    default boolean mayBlock() {
+        return true;
+    }
+
+    /**
+     * How long {@link #createUi} may take at any replica with this provider and these settings; zero if that is not known. A
+     * replica extends its timeouts by a multiple of this time, or of the time that it measures if that is longer. So declare what
+     * a replica cannot measure on its own USIG, such as a limit of the rate. Stays the same while this is open.
+     */
+    default Duration expectedUiTime() {
+        return Duration.ZERO;
+    }
+
+    /**
+     * How often the device has written to memory that wears out, as far as this USIG knows; empty if it has no such memory. It
+     * does not fall while this is open, and returns without asking the device.
+     */
+    default OptionalLong writes() {
+        return OptionalLong.empty();
+    }
 
     /**
      * Releases the USIG so that others can open it. Unconfirmed identifiers stay available. Further calls do nothing.
