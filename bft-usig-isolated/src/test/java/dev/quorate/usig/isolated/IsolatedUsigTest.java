@@ -45,6 +45,12 @@ class IsolatedUsigTest extends UsigContract {
     }
 
     @Override
+    protected boolean removeDevice(UsigContext context) throws IOException {
+        stop(context);
+        return true;
+    }
+
+    @Override
     protected int damagedPlaces() {
         return 16;
     }

@@ -142,7 +142,7 @@ public interface CertificateContract extends HasWorkbench {
     default void aVerifierMayBeUsedByManyThreads() throws Exception {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
-        List<IssuedUi> created = Workbench.create(usig, 50);
+        List<IssuedUi> created = Workbench.create(usig, bench().loop(50));
         UsigVerifier verifier = bench().verifier(context, usig.identity());
         List<Callable<Void>> tasks = new ArrayList<>();
         for (int thread = 0; thread < 8; thread++) {

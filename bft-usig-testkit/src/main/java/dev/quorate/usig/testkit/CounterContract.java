@@ -25,7 +25,7 @@ public interface CounterContract extends HasWorkbench {
     default void countersStartAtOneAndAreConsecutive() throws Exception {
         Usig usig = bench().open(bench().usig());
         assertThat(usig.lastCounter()).isZero();
-        for (long counter = 1; counter <= 100; counter++) {
+        for (long counter = 1; counter <= bench().loop(100); counter++) {
             UniqueIdentifier ui = usig.createUi(message(counter));
             assertThat(ui.counter()).isEqualTo(counter);
             assertThat(ui.epoch()).isEqualTo(usig.identity().epoch());
@@ -98,7 +98,7 @@ public interface CounterContract extends HasWorkbench {
         Usig usig = bench().open(context);
         int max = usig.maxUnconfirmed();
         assertThat(max).isPositive();
-        assumeTrue(max <= 10_000, "a limit that a test does not reach");
+        assumeTrue(max <= bench().loop(10_000), "maxUnconfirmed() is more than a loop may make");
         List<IssuedUi> created = Workbench.create(usig, max);
         assertThatThrownBy(() -> usig.createUi(message(0))).isInstanceOf(IllegalStateException.class);
         assertThat(usig.lastCounter()).isEqualTo(max);
@@ -123,7 +123,7 @@ public interface CounterContract extends HasWorkbench {
     default void callersAtTheSameTimeNeitherRepeatNorSkipACounter() throws Exception {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
-        int each = Math.min(100, usig.maxUnconfirmed() / 4);
+        int each = Math.min(bench().loop(400), usig.maxUnconfirmed()) / 4;
         assumeTrue(each > 0, "too few may be unconfirmed");
         List<Callable<List<IssuedUi>>> tasks = new ArrayList<>();
         CyclicBarrier together = new CyclicBarrier(4);

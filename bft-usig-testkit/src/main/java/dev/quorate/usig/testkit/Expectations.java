@@ -3,7 +3,9 @@ package dev.quorate.usig.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.usig.IssuedUi;
+import dev.quorate.usig.UsigStateException;
 import dev.quorate.usig.UsigVerifier;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -29,17 +31,32 @@ final class Expectations {
                 .toList();
     }
 
+    static boolean needsNewEpoch(IOException failure) {
+        return failure instanceof UsigStateException state && state.needsNewEpoch();
+    }
+
+    static <T> T onANewThread(Callable<T> task) throws Exception {
+        return together(List.of(task)).get(0);
+    }
+
+    /** Waits for a task of another thread. Whatever it throws fails the test. */
+    static <T> T resultOf(Future<T> task) throws InterruptedException {
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            throw new AssertionError("on another thread: " + e.getCause(), e.getCause());
+        }
+    }
+
     /** Runs tasks at the same time, each in a thread of its own, and returns what they return. */
     static <T> List<T> together(List<Callable<T>> tasks) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
         try {
             List<T> results = new ArrayList<>();
             for (Future<T> result : threads.invokeAll(tasks)) {
-                results.add(result.get());
+                results.add(resultOf(result));
             }
             return results;
-        } catch (ExecutionException e) {
-            throw new AssertionError("one of several threads: " + e.getCause().getMessage(), e.getCause());
         } finally {
             threads.shutdownNow();
         }

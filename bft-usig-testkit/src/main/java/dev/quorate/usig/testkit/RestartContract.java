@@ -62,7 +62,7 @@ public interface RestartContract extends HasWorkbench {
         Usig usig = bench().open(context);
         List<IssuedUi> created = new ArrayList<>();
         for (int life = 0; life < 12; life++) {
-            created.addAll(Workbench.create(usig, random.nextInt(25)));
+            created.addAll(Workbench.create(usig, random.nextInt(1 + bench().loop(96) / 4)));
             long confirmed = random.nextLong(usig.lastConfirmed(), usig.lastCounter() + 1);
             usig.confirm(confirmed);
             UsigIdentity before = usig.identity();

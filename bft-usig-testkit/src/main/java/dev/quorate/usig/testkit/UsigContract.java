@@ -4,6 +4,7 @@ import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigProvider;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,9 +24,19 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A USIG that lives in the process of the tests, with its state in its directory, needs nothing else. One that has a
  * process or a device beside it overrides {@link #start}, {@link #stop} and {@link #crash}. What the tests expect after
  * a restart follows from the durability that the USIG declares.
+ *
+ * <p>The tests of failing devices need {@link #cutOffAfter}, {@link #losePower}, {@link #removeDevice} and
+ * {@link #clearDevice}. Each is optional: without it, its tests are skipped. For a device that is slow or wears out,
+ * override {@link #maxUisInALoop}. No test asserts a time.
  */
 public abstract class UsigContract
-        implements CertificateContract, CounterContract, RestartContract, StateContract, HasWorkbench {
+        implements CertificateContract,
+                CounterContract,
+                RestartContract,
+                StateContract,
+                CrashContract,
+                DeviceContract,
+                HasWorkbench {
     @TempDir
     private Path folder;
 
@@ -59,6 +70,66 @@ public abstract class UsigContract
      */
     protected UsigContext crash(UsigContext context) throws Exception {
         return new UsigContext(bench.copyOf(context.directory()), context.settings());
+    }
+
+    /**
+     * Lets the USIG take {@code steps} more steps, and makes all later ones fail with an {@code IOException}. You choose
+     * what a step is: for example a command that reaches the device, an answer that comes back, or a write to a file. The
+     * finer the steps, the more crashes are tried. The count goes on in an instance that is opened later.
+     *
+     * <p>The test then calls {@code createUi} or {@code open}, and afterwards {@link #crash} or {@link #losePower}. Both
+     * must lift the limit, and release what the old instance holds. The test repeats this with 0, 1, 2 and more steps, until
+     * the call succeeds.
+     *
+     * @return true; the default returns false, which skips the test
+     */
+    protected boolean cutOffAfter(UsigContext context, int steps) throws Exception {
+        return false;
+    }
+
+    /**
+     * Like {@link #crash}, but the machine loses power: the device forgets its volatile memory without a shutdown, and
+     * files lose what was not synced.
+     *
+     * @return the context to open; the default returns none, which skips the test
+     */
+    protected Optional<UsigContext> losePower(UsigContext context) throws Exception {
+        return Optional.empty();
+    }
+
+    /**
+     * Whether the counter goes on after {@link #losePower}. If not, {@code open} may throw a
+     * {@link dev.quorate.usig.UsigStateException} that needs a new epoch, and the test renews the USIG. A silent gap still fails.
+     */
+    protected boolean survivesPowerLoss() {
+        return true;
+    }
+
+    /**
+     * Makes the device unreachable while the USIG is open, and leaves its state intact. {@link #start} brings it back.
+     *
+     * @return true; the default returns false, which skips the test
+     */
+    protected boolean removeDevice(UsigContext context) throws Exception {
+        return false;
+    }
+
+    /**
+     * Resets the device to its factory state while the USIG is closed. The device stays reachable, and the USIG's directory
+     * stays as it is.
+     *
+     * @return true; the default returns false, which skips the test
+     */
+    protected boolean clearDevice(UsigContext context) throws Exception {
+        return false;
+    }
+
+    /**
+     * The most identifiers that one loop of a test makes. Values below 8 count as 8. The test that fills
+     * {@code maxUnconfirmed()} is skipped if that takes more.
+     */
+    protected int maxUisInALoop() {
+        return Integer.MAX_VALUE;
     }
 
     /** In how many places each file of the USIG's directory is damaged, one at a time. */

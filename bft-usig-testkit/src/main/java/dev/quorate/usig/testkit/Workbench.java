@@ -1,5 +1,7 @@
 package dev.quorate.usig.testkit;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
@@ -21,6 +23,8 @@ import java.util.stream.Stream;
 
 /** Makes, opens, crashes and tidies up the USIGs of one test. */
 public final class Workbench {
+    private static final int SHORTEST_LOOP = 8;
+
     private final UsigContract contract;
     private final Path folder;
     private final List<UsigContext> contexts = new ArrayList<>();
@@ -89,6 +93,36 @@ public final class Workbench {
         return after;
     }
 
+    // The next four skip the test if the contract's hook of that name is not overridden.
+
+    UsigContext losePower(UsigContext context) throws Exception {
+        Optional<UsigContext> after = contract.losePower(context);
+        assumeTrue(after.isPresent(), "override losePower to run this test");
+        contexts.add(after.get());
+        return after.get();
+    }
+
+    void cutOffAfter(UsigContext context, int steps) throws Exception {
+        assumeTrue(contract.cutOffAfter(context, steps), "override cutOffAfter to run this test");
+    }
+
+    void removeDevice(UsigContext context) throws Exception {
+        assumeTrue(contract.removeDevice(context), "override removeDevice to run this test");
+    }
+
+    void clearDevice(UsigContext context) throws Exception {
+        assumeTrue(contract.clearDevice(context), "override clearDevice to run this test");
+    }
+
+    boolean survivesPowerLoss() {
+        return contract.survivesPowerLoss();
+    }
+
+    /** How many identifiers a loop makes that would like to make {@code wanted}. */
+    int loop(int wanted) {
+        return Math.min(wanted, Math.max(SHORTEST_LOOP, contract.maxUisInALoop()));
+    }
+
     /** What a log knows that has everything. */
     static Optional<KnownCounter> known(Usig usig) {
         return Optional.of(new KnownCounter(usig.identity().epoch(), usig.lastCounter()));
@@ -139,15 +173,17 @@ public final class Workbench {
         return copy;
     }
 
+    static void closeQuietly(Usig usig) {
+        try {
+            usig.close();
+        } catch (IOException e) {
+            // It has crashed or failed: there is nothing left to close.
+        }
+    }
+
     /** Closes and stops everything, also after a failure in between. */
     void close() throws Exception {
-        for (Usig usig : opened) {
-            try {
-                usig.close();
-            } catch (IOException e) {
-                // It was crashed: there is nothing left to close.
-            }
-        }
+        opened.forEach(Workbench::closeQuietly);
         for (UsigContext context : contexts) {
             contract.stop(context);
         }

@@ -12,13 +12,18 @@ import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigVerifier;
 import dev.quorate.usig.software.HmacUsigProvider;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A sound USIG with one {@link Defect}. */
 public class BrokenUsigProvider implements UsigProvider {
     /** The tests that look for it run one after the other. */
     static volatile Defect defect = new Defect();
+
+    /** Stands for the devices of all USIGs of one test. */
+    static volatile Device device = new Device();
 
     private final UsigProvider sound = new Renamed();
 
@@ -81,6 +86,21 @@ public class BrokenUsigProvider implements UsigProvider {
         public void confirm(long counter) throws IOException {
             defect.confirm(sound, counter);
         }
+
+        @Override
+        public boolean mayBlock() {
+            return defect.mayBlock();
+        }
+
+        @Override
+        public Duration expectedUiTime() {
+            return defect.expectedUiTime(sound);
+        }
+
+        @Override
+        public OptionalLong writes() {
+            return defect.writes(sound);
+        }
     }
 
     /** The software USIG under another name. */
@@ -111,7 +131,12 @@ public class BrokenUsigProvider implements UsigProvider {
 
         @Override
         public Usig open(UsigContext context, Optional<KnownCounter> known) throws IOException {
-            return new ForwardingUsig(hmac.open(context, known)) {
+            return new ForwardingUsig(device.open(() -> hmac.open(context, known))) {
+                @Override
+                public UniqueIdentifier createUi(Digest message) throws IOException {
+                    return device.createUi(sound, message);
+                }
+
                 @Override
                 public UsigIdentity identity() {
                     return renamed(sound.identity(), name());

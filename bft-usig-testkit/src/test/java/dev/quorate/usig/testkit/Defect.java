@@ -11,8 +11,10 @@ import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigVerifier;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** One way to get a USIG wrong. As it stands, it changes nothing; each defect overrides what it breaks. */
 class Defect {
@@ -50,6 +52,18 @@ class Defect {
 
     List<IssuedUi> certificatesAfter(Usig sound, long counter) throws IOException {
         return sound.certificatesAfter(counter);
+    }
+
+    boolean mayBlock() {
+        return true;
+    }
+
+    Duration expectedUiTime(Usig sound) {
+        return Duration.ofMillis(200);
+    }
+
+    OptionalLong writes(Usig sound) {
+        return OptionalLong.of(2 * sound.lastCounter());
     }
 
     void confirm(Usig sound, long counter) throws IOException {

@@ -43,6 +43,7 @@ final class Defects {
         all.putAll(counting());
         all.putAll(restarting());
         all.putAll(keeping());
+        all.putAll(DeviceDefects.all());
         return all;
     }
 

@@ -4,18 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import dev.quorate.crypto.Digest;
+import dev.quorate.usig.UniqueIdentifier;
+import dev.quorate.usig.Usig;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.EngineFilter;
@@ -32,12 +38,14 @@ class EveryContractTestCanFailTest {
     void noDefectIsLeft() {
         BrokenUsigProvider.defect = new Defect();
         BrokenUsig.provider = new BrokenUsigProvider();
+        BrokenUsig.settings = Map.of();
+        BrokenUsig.maxUisInALoop = Integer.MAX_VALUE;
+        BrokenUsig.survivesPowerLoss = true;
     }
 
     @Test
     void thereIsADefectForEveryTest() {
-        Set<String> tests = Stream.of(
-                        CertificateContract.class, CounterContract.class, RestartContract.class, StateContract.class)
+        Set<String> tests = Stream.of(UsigContract.class.getInterfaces())
                 .flatMap(part -> Arrays.stream(part.getDeclaredMethods()))
                 .filter(method -> method.isAnnotationPresent(Test.class))
                 .map(Method::getName)
@@ -55,7 +63,44 @@ class EveryContractTestCanFailTest {
     @Test
     void aProviderThatIsNotRegisteredIsNoticed() {
         BrokenUsig.provider = new BrokenUsigProvider() {};
-        assertThat(failures(selectClass(BrokenUsig.class))).containsOnlyKeys(FOUND);
+        assertThat(failures(selectMethod(BrokenUsig.class, FOUND))).containsOnlyKeys(FOUND);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log", "volatile"})
+    void theHooksSuitEveryDurability(String counter) {
+        BrokenUsig.settings = Map.of("counter", counter);
+        for (String test : DeviceDefects.all().keySet()) {
+            assertThat(failures(selectMethod(BrokenUsig.class, test))).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"aPowerLossAfterAnyStepLeavesNoGap", "aSecondPowerLossDuringRecoveryLeavesNoGap"})
+    void onlyADeviceThatSaysSoMayNeedANewEpochAfterAPowerLoss(String test) {
+        BrokenUsigProvider.defect = DeviceDefects.needsANewEpochAfterAPowerLoss();
+        assertThat(failures(selectMethod(BrokenUsig.class, test))).containsOnlyKeys(test);
+        BrokenUsig.survivesPowerLoss = false;
+        assertThat(failures(selectMethod(BrokenUsig.class, test))).isEmpty();
+        BrokenUsigProvider.defect = Defects.all().get(test);
+        assertThat(failures(selectMethod(BrokenUsig.class, test))).containsOnlyKeys(test);
+    }
+
+    /** The guide promises this figure to authors whose devices are slow or wear out. */
+    @Test
+    void withShortLoopsTheContractMakesAtMost250Identifiers() {
+        AtomicInteger made = new AtomicInteger();
+        BrokenUsig.maxUisInALoop = 8;
+        BrokenUsigProvider.defect = new Defect() {
+            @Override
+            UniqueIdentifier createUi(Usig sound, Digest message) throws IOException {
+                UniqueIdentifier ui = sound.createUi(message);
+                made.incrementAndGet();
+                return ui;
+            }
+        };
+        assertThat(failures(selectClass(BrokenUsig.class))).isEmpty();
+        assertThat(made.get()).isBetween(100, 250);
     }
 
     @ParameterizedTest
