@@ -49,8 +49,8 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
      * A replica's trusted counter.
      *
      * @param settings of its provider; all replicas of a cluster need the same
-     * @param evidence the provider's proof of where the counter runs, such as a TPM's certificates. Cards carry and sign
-     *     it, but nothing checks it. Empty for the providers of this release
+     * @param evidence the provider's proof of where the counter runs, such as a TPM's certificates. A party believes it
+     *     only after a {@link dev.quorate.usig.UsigEnrolment#challenge}. Empty if the provider or the device has none
      */
     public record Usig(UsigIdentity identity, Map<String, String> settings, Bytes evidence) {
         public Usig {

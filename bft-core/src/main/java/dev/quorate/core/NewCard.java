@@ -9,6 +9,7 @@ import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigEnrolment;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
@@ -85,10 +86,16 @@ public final class NewCard {
     public NewCard usig(String provider, Map<String, String> settings) {
         usig = Optional.of(directory -> {
             Card.Usig.requireNoSharedSecret(provider);
-            UsigIdentity made = UsigProvider.named(provider).init(new UsigContext(directory, settings), 0);
-            return new Card.Usig(made, settings, Bytes.EMPTY);
+            return makeUsig(UsigProvider.named(provider), new UsigContext(directory, settings));
         });
         return this;
+    }
+
+    private static Card.Usig makeUsig(UsigProvider provider, UsigContext context) throws IOException {
+        UsigIdentity made = provider.init(context, 0);
+        Optional<UsigEnrolment> enrolment = provider.enrolment();
+        Bytes evidence = enrolment.isPresent() ? enrolment.get().evidence(context) : Bytes.EMPTY;
+        return new Card.Usig(made, context.settings(), evidence);
     }
 
     /** The replica has a trusted counter that another program made, and that was never used. */

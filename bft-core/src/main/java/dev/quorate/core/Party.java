@@ -28,9 +28,14 @@ import java.util.Optional;
 public record Party(Path path) {
     private static final int MAX_RECEIPT_BYTES = 1024;
 
+    /** Whether the folder has a card of its own. */
+    public boolean hasCard() throws IOException {
+        return PrivateFiles.exists(ownCard());
+    }
+
     /** Whether the folder has a card, and has not joined a cluster yet. */
     public boolean isWaiting() throws IOException {
-        return PrivateFiles.exists(ownCard()) && !PrivateFiles.exists(receipt());
+        return hasCard() && !PrivateFiles.exists(receipt());
     }
 
     /** The party's card, which may still lack a signature. Throws a {@link ConfigException} if there is none. */
@@ -192,7 +197,8 @@ public record Party(Path path) {
         return path.resolve(role + ".key");
     }
 
-    Path unnumberedUsig() {
+    /** The directory of the card's USIG until the party joins. */
+    public Path unnumberedUsig() {
         return path.resolve("usig");
     }
 

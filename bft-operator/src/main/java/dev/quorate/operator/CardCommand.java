@@ -128,7 +128,19 @@ public final class CardCommand implements Callable<Integer> {
                 .usig()
                 .flatMap(usig -> UsigChoice.warning(usig.identity().provider()))
                 .ifPresent(out::println);
+        UsigClaim.of(party.card()).ifPresent(claim -> explainEnrolment(out, claim));
         return 0;
+    }
+
+    private void explainEnrolment(PrintWriter out, UsigClaim claim) {
+        String program = Program.of(spec).startedAs();
+        out.println(
+                claim.evidence().isEmpty()
+                        ? "Warning: the USIG's device has no certificate of its maker, so no other party can verify it."
+                        : "Each other party verifies your USIG with '" + program + " usig challenge'.");
+        out.printf(
+                "The USIG takes up space in its device. Before you delete the folder, run: %s usig remove %s%n",
+                program, Text.quote(path));
     }
 
     private NewCard newCard() throws IOException {

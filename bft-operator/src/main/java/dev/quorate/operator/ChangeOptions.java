@@ -187,6 +187,7 @@ class ChangeOptions {
         Program.of(spec).requireSuitable(next);
         ChangePreflight preflight = new ChangePreflight(pending.inForce(), next);
         preflight.say(spec.commandLine().getOut());
+        new Enrolments(key.path()).reportChange(spec, pending.inForce(), next);
         preflight.warnOfAbsent(spec.commandLine().getOut(), pending.answers());
         VersionPreflight.await(client, pending, next, isForced());
         preflight.requireTolerance(pending.answers(), isForced());

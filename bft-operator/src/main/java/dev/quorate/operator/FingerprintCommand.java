@@ -35,6 +35,9 @@ public final class FingerprintCommand implements Callable<Integer> {
         }
         new ClusterSummary(config, path, party.isWaiting() ? List.of(party.card()) : List.of())
                 .print(spec.commandLine().getOut());
+        if (party.isWaiting()) {
+            new Enrolments(path).report(spec, config);
+        }
         return 0;
     }
 }

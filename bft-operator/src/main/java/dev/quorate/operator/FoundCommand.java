@@ -69,12 +69,14 @@ public class FoundCommand implements Callable<Integer> {
         requireNoCluster();
         Program program = Program.of(spec);
         program.requireSuitable(founding.config(path)); // Nothing is written unless the cards fit together.
+        UsigClaim.requireOwnDevices(UsigClaim.of(cards));
         Files.createDirectories(path);
         makeOwnFiles(path);
         Fingerprint fingerprint = founding.write(path);
         ClusterConfig config = program.config(path);
         PrintWriter out = spec.commandLine().getOut();
         new ClusterSummary(config, path, cards).print(out);
+        new Enrolments(path).report(spec, config);
         ClusterSummary.sayHowToJoin(out, path, program.joinCommand(), fingerprint);
         InitCommand.warnIfNoFaultIsTolerated(spec, config);
         return 0;

@@ -118,6 +118,9 @@ public class InitCommand implements Callable<Integer> {
         Versions versions = options.versions();
         requireEmpty();
         Optional<UsigChoice> choice = usigs.choice(protocol);
+        choice.ifPresent(usig -> usig.requireNoDevice("Run '"
+                + Program.of(spec).startedAs() + " card --protocol minbft --usig " + usig.provider()
+                + "' on each, and then 'found'"));
         List<String> addresses = IntStream.range(basePort, basePort + replicas)
                 .mapToObj(port -> HOST + ":" + port)
                 .toList();

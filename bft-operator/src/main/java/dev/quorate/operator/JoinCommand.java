@@ -56,6 +56,7 @@ public final class JoinCommand implements Callable<Integer> {
         out.println(verdict + MembersCommand.summary(config) + ".");
         if (isFirstTime) {
             ClusterSummary.warnIfNotNew(out, config);
+            new Enrolments(path).report(command, config);
         }
         out.println("A change needs " + ChangeText.signatures(config) + ".");
         for (Role role : Role.values()) {

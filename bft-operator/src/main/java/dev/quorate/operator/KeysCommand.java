@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +98,13 @@ public final class KeysCommand implements Runnable {
             if (config.usig().isPresent() && config.replicaNumbered(number).isPresent()) {
                 throw CliException.mistake("replica " + number + " has a trusted counter, which must not be replaced");
             }
-            UsigIdentity made = NewUsigs.make(folder, config, number, usigs.choiceIn(config));
+            UsigChoice choice = usigs.choiceIn(config);
+            UsigIdentity made = NewUsigs.make(folder, config, number, choice);
+            if (choice.find().enrolment().isPresent()) {
+                Path evidence = UsigClaim.writeEvidence(folder, config, number, made, choice);
+                // Standard output has only the identity, for scripts.
+                spec.commandLine().getErr().printf("Send %s to the other parties, for 'usig challenge'.%n", evidence);
+            }
             spec.commandLine().getOut().println(made.encode().toHex());
             return 0;
         }

@@ -120,6 +120,8 @@ final class Newcomer {
         if (usig != null) {
             pending.change().usig(number, UsigIdentity.decode(usig));
         } else if (key == null) {
+            choice.requireNoDevice("Run 'card --protocol minbft --usig " + choice.provider()
+                    + "' there, and admit the card with --card");
             NewUsigs.make(pending, number, choice);
         } else {
             throw CliException.mistake("replica " + number + " needs a trusted counter, too: make it where its key"

@@ -40,6 +40,7 @@ import picocli.CommandLine.Spec;
             FoundCommand.class,
             FingerprintCommand.class,
             JoinCommand.class,
+            UsigCommand.class,
             StatusCommand.class,
             MayStopCommand.class,
             MembersCommand.class,

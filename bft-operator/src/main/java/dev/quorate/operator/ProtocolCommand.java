@@ -100,6 +100,11 @@ public final class ProtocolCommand implements Callable<Integer> {
                 .map(ReplicaInfo::number)
                 .filter(number -> !identities.containsKey(number))
                 .toList();
+        if (!here.isEmpty()) {
+            choice.requireNoDevice("For each of the replicas " + here + ", run '"
+                    + Program.of(spec).startedAs() + " keys usig DIR N --usig " + choice.provider()
+                    + "' there, and give what it shows with --identity N=...");
+        }
         for (int number : here) {
             requireFiles(pending, number);
         }

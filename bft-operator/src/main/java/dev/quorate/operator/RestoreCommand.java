@@ -16,6 +16,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
+import dev.quorate.operator.cli.UsigChoice;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -117,6 +118,14 @@ public final class RestoreCommand implements Callable<Integer> {
                     : Restore.of(files, fingerprint, progress.throttled());
             Optional.ofNullable(upTo).map(SequenceNumber::new).ifPresent(restore::upTo);
             successors.forEach((id, name) -> restore.replaceClient(new ClientId(id), clientKey(loaded, name)));
+            if (loaded.isEmpty()) {
+                restore.oldConfig()
+                        .usig()
+                        .map(UsigChoice::of)
+                        .ifPresent(usig -> usig.requireNoDevice("Run 'card --protocol minbft --usig " + usig.provider()
+                                + "' on each, and restore with --cards"));
+            }
+            UsigClaim.requireOwnDevices(UsigClaim.of(loaded));
             copySettings(restore);
             Restore.Outcome outcome = loaded.isEmpty()
                     ? restore.withKeysOf(old.orElseThrow(), path, service())
@@ -212,6 +221,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     .flatMap(config::clientWithKey)
                     .ifPresent(id -> out.printf("  %s is client %d%n", card.name(), id.value()));
         }
+        new Enrolments(path).report(spec, config);
         Fingerprint agreed = Fingerprint.of(config, path);
         out.printf("Fingerprint: %s%n", agreed);
         out.printf("Make sure that the old cluster never runs again. Then start:%n");

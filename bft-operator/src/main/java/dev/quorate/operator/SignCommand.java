@@ -73,6 +73,7 @@ public final class SignCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         new ChangePreflight(inForce, next).say(out);
         ChangeText.newKeys(inForce, next).forEach(out::println);
+        new Enrolments(path).reportChange(spec, inForce, next);
         if (dryRun) {
             return 0;
         }

@@ -82,6 +82,24 @@ public interface UsigProvider {
     }
 
     /**
+     * Present if each USIG of this kind is in a device of its replica's machine, and can prove that to other parties. The
+     * operator's commands then make such a USIG only on that machine.
+     */
+    default Optional<UsigEnrolment> enrolment() {
+        return Optional.empty();
+    }
+
+    /**
+     * Deletes for good what a USIG keeps outside its directory, and the files that refer to it. The default deletes nothing.
+     *
+     * @return a line for people about each thing that was deleted; empty if the USIG keeps nothing outside its directory
+     * @throws UsigStateException if the USIG is open
+     */
+    default List<String> remove(UsigContext context) throws IOException {
+        return List.of();
+    }
+
+    /**
      * The provider of that name.
      *
      * @throws IllegalArgumentException that lists the known ones if there is none; also if there are two, or one on the

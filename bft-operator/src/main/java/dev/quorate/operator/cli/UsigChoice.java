@@ -28,11 +28,12 @@ public record UsigChoice(String provider, Map<String, String> settings) {
     public static final String COUNTER_DESCRIPTION =
             "Where ed25519 and hmac keep the counter: log (default; in the replica's log, needs --durability sync), "
                     + "synced (in a file of its own, which each message waits for) or volatile (nowhere: the replica "
-                    + "rejoins after every stop, and the cluster is lost if more than f are stopped at once).";
+                    + "rejoins after every stop, and the cluster is lost if more than f are stopped at once). With tpm: durable"
+                    + " (default) or orderly.";
 
     public static final String DESCRIPTION =
             "Which trusted counter the replicas of minbft have: ed25519 (default), hmac, or one whose jar is on the"
-                    + " class path.";
+                    + " class path, such as tpm.";
 
     /** What a cluster of that protocol has if nobody says otherwise. */
     public static Optional<UsigChoice> defaultFor(Protocol protocol) {
@@ -85,6 +86,18 @@ public record UsigChoice(String provider, Map<String, String> settings) {
     /** Whether a replica's store has to be synced for its counter. */
     public boolean needsSyncedStore() {
         return LOG.equals(settings.get(COUNTER));
+    }
+
+    /**
+     * Throws if each USIG of this kind is in a device of its own replica's machine, so that a command cannot make it in passing.
+     *
+     * @param instead the right way, as a sentence
+     */
+    public void requireNoDevice(String instead) {
+        if (find().enrolment().isPresent()) {
+            throw CliException.mistake("nothing has been changed: each replica makes its " + provider
+                    + " USIG on its own machine. " + instead);
+        }
     }
 
     /** The provider of that name. */

@@ -19,6 +19,7 @@ import dev.quorate.operator.SignCommand;
 import dev.quorate.operator.StatusCommand;
 import dev.quorate.operator.TopCommand;
 import dev.quorate.operator.UpgradeCommand;
+import dev.quorate.operator.UsigCommand;
 import dev.quorate.operator.VerifyBackupCommand;
 import dev.quorate.operator.VerifyCommand;
 import dev.quorate.sample.kv.cli.bench.BenchCommand;
@@ -60,6 +61,7 @@ final class KvCommand extends KvProgram implements Runnable {
             KvFoundCommand.class,
             FingerprintCommand.class,
             JoinCommand.class,
+            UsigCommand.class,
             ReplicaCommand.class,
             StatusCommand.class,
             MayStopCommand.class,
