@@ -39,6 +39,12 @@ class InitCommandTest {
     }
 
     @Test
+    void warnsThatSoftwareUsigsDoNotProtectAgainstATakeover() {
+        assertThat(new Terminal().expect(0, "init", temporary.toString(), "--protocol", "minbft"))
+                .containsOnlyOnce("not against a replica that is taken over");
+    }
+
+    @Test
     void twoOfThreeAdministratorsMayHaveToSign() throws IOException {
         assertThat(init("--admins", "3", "--threshold", "4")).isEqualTo(2);
         assertThat(temporary).isEmptyDirectory();

@@ -24,8 +24,12 @@ class ProtocolCommandTest {
             assertThat(kv("protocol").out()).startsWith("pbft, epoch 0: 4 replicas, of which 1 may be faulty");
             assertThat(done("protocol", "minbft", "--dry-run")).contains("goes on with minbft instead of pbft");
             assertThat(made.folder().usigDirectory(0)).doesNotExist();
-            assertThat(done("protocol", "minbft")).contains("goes on with minbft instead of pbft", "in force after");
-            assertThat(done("protocol")).startsWith("minbft, epoch 1").contains("counter of the kind ed25519");
+            assertThat(done("protocol", "minbft"))
+                    .contains("goes on with minbft instead of pbft", "in force after")
+                    .containsOnlyOnce("not against a replica that is taken over");
+            assertThat(done("protocol"))
+                    .startsWith("minbft, epoch 1")
+                    .contains("counter of the kind ed25519", "is taken over");
             writers.awaitMore(5);
 
             assertThat(done("members", "replace", "1", Ports.address())).contains("replica 4 at");

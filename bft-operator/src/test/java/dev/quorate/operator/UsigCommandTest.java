@@ -1,0 +1,203 @@
+package dev.quorate.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Address;
+import dev.quorate.core.Card;
+import dev.quorate.core.NewCard;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.UsigIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of enrolment, with a provider that needs no device. Alpha challenges beta. */
+class UsigCommandTest {
+    private static final String CHALLENGE = "./alpha/alpha-to-beta.challenge";
+    private static final String ANSWER = "./beta/alpha-to-beta.answer";
+    private static final String BETA = "./beta/beta.card";
+    private static final String ROOTS = "--roots src/test/resources/root.pem";
+    private static final String MINBFT = " --protocol minbft --usig " + PretendDeviceProvider.NAME;
+
+    @TempDir
+    private Path temporary;
+
+    @BeforeEach
+    void makeCards() {
+        type(0, "card ./alpha alpha 10.0.0.1:1" + MINBFT);
+        assertThat(type(0, "card ./beta beta 10.0.0.2:1" + MINBFT)).contains("usig challenge", "usig remove");
+    }
+
+    /** Words that begin with {@code ./} are in the temporary folder. */
+    private String type(int exitCode, String command) {
+        return new Terminal()
+                .expect(
+                        exitCode,
+                        Stream.of(command.split(" "))
+                                .map(word -> word.startsWith("./") ? file(word).toString() : word)
+                                .toArray(String[]::new));
+    }
+
+    private Path file(String name) {
+        return temporary.resolve(name).normalize();
+    }
+
+    private void challengeAndAnswer() {
+        type(0, "usig challenge ./alpha " + BETA + " " + ROOTS);
+        type(0, "usig answer ./beta " + CHALLENGE);
+    }
+
+    private void makeCardOfMallory(Card.Usig usig) throws IOException {
+        NewCard.named("mallory").replica(Address.parse("10.0.0.9:1")).usig(usig).create(file("mallory"));
+    }
+
+    private Card.Usig usigOfBeta() throws IOException {
+        return Card.load(file(BETA)).usig().orElseThrow();
+    }
+
+    @Test
+    void eachPartySeesWhichUsigsItHasVerified() throws IOException {
+        assertThat(type(0, "usig challenge ./alpha ./alpha/alpha.card " + BETA + " " + ROOTS))
+                .contains("it is your own", "Not proven yet");
+        type(0, "usig answer ./beta " + CHALLENGE);
+        assertThat(type(0, "found ./alpha ./alpha/alpha.card " + BETA))
+                .contains("replica 0 is this party's own", "replica 1 is NOT verified", "usig challenge");
+
+        assertThat(type(0, "usig check ./alpha " + ANSWER)).contains("Verified", "beta", "Not proven");
+
+        String printed = type(0, "fingerprint ./alpha");
+        assertThat(printed).contains("replica 1 (beta) is verified").doesNotContain("NOT");
+        Files.copy(file("alpha/cluster.yaml"), file("beta/cluster.yaml"));
+        assertThat(type(0, "join ./beta --fingerprint " + Terminal.fingerprintIn(printed)))
+                .contains("replica 0 is NOT verified", "replica 1 is this party's own");
+        challengeAndAnswer(); // Also after the USIG has got its number.
+        type(0, "usig check ./alpha " + ANSWER);
+    }
+
+    @Test
+    void aReplayedAnswerIsRefused() throws IOException {
+        challengeAndAnswer();
+        type(0, "usig check ./alpha " + ANSWER);
+        assertThat(type(2, "usig check ./alpha " + ANSWER)).contains("answers no open challenge");
+
+        type(0, "usig challenge ./alpha " + BETA + " " + ROOTS);
+        assertThat(type(2, "usig check ./alpha " + ANSWER)).contains("answers an earlier challenge");
+
+        List<Bytes> old = EnrolmentFile.ANSWER.read(file(ANSWER));
+        Bytes latest =
+                Enrolments.idOf(EnrolmentFile.CHALLENGE.read(file(CHALLENGE)).get(1));
+        EnrolmentFile.ANSWER.write(file(ANSWER), List.of(old.get(0), latest, old.get(2)));
+        assertThat(type(1, "usig check ./alpha " + ANSWER)).contains("is wrong, so the USIG of beta");
+    }
+
+    @Test
+    void aCardWithACopiedUsigGainsNothingFromItsOwnersAnswers() throws IOException {
+        makeCardOfMallory(usigOfBeta());
+        challengeAndAnswer();
+        type(0, "usig check ./alpha " + ANSWER);
+        type(0, "usig challenge ./alpha ./mallory/mallory.card " + ROOTS);
+        assertThat(type(2, "usig answer ./beta ./alpha/alpha-to-mallory.challenge"))
+                .contains("was made for another card");
+
+        List<Bytes> challenge = EnrolmentFile.CHALLENGE.read(file("alpha/alpha-to-mallory.challenge"));
+        Bytes idOfBeta = EnrolmentFile.CHALLENGE.read(file(CHALLENGE)).get(0);
+        EnrolmentFile.CHALLENGE.write(file(CHALLENGE), List.of(idOfBeta, challenge.get(1)));
+        type(0, "usig answer ./beta " + CHALLENGE);
+        List<Bytes> answer = EnrolmentFile.ANSWER.read(file(ANSWER));
+        EnrolmentFile.ANSWER.write(file(ANSWER), List.of(challenge.get(0), answer.get(1), answer.get(2)));
+
+        assertThat(type(1, "usig check ./alpha " + ANSWER)).contains("is wrong, so the USIG of mallory");
+        assertThat(type(0, "found ./alpha ./alpha/alpha.card ./mallory/mallory.card"))
+                .contains("replica 1 is NOT verified");
+    }
+
+    @Test
+    void twoCardsWithOneDeviceAreRefused() throws IOException {
+        UsigIdentity other = new UsigIdentity(PretendDeviceProvider.NAME, 0, Bytes.fromHex("01"), Bytes.EMPTY);
+        makeCardOfMallory(new Card.Usig(other, Map.of(), usigOfBeta().evidence()));
+        String cards = " ./alpha/alpha.card ./mallory/mallory.card " + BETA;
+
+        assertThat(type(2, "usig challenge ./alpha" + cards + " " + ROOTS)).contains("are in the same device");
+        assertThat(type(2, "found ./alpha" + cards)).contains("are in the same device");
+        assertThat(file("alpha")).isDirectoryNotContaining("glob:**.{challenge,yaml}");
+    }
+
+    @Test
+    void aDeviceWithoutACertificateCannotBeChallenged() throws IOException {
+        makeCardOfMallory(new Card.Usig(usigOfBeta().identity(), Map.of(), Bytes.EMPTY));
+
+        assertThat(type(2, "usig challenge ./alpha ./mallory/mallory.card " + ROOTS))
+                .contains("has no certificate of its maker");
+    }
+
+    @Test
+    void aReplicaOfARunningClusterIsEnrolledByItsEvidenceFile() {
+        type(0, "init ./pbft");
+        assertThat(type(0, "keys usig ./pbft 2 --usig pretend")).contains("replica-2.evidence");
+
+        type(0, "usig challenge ./alpha ./pbft/replica-2.evidence " + ROOTS);
+        type(0, "usig answer ./pbft ./alpha/alpha-to-replica-2.challenge");
+
+        assertThat(type(0, "usig check ./alpha ./pbft/alpha-to-replica-2.answer"))
+                .contains("Verified", "replica-2");
+    }
+
+    @Test
+    void filesSurviveAnEmailButNoDamage() throws IOException {
+        challengeAndAnswer();
+        String text = Files.readString(file(ANSWER));
+        String firstDigit = "(?<=ANSWER\n).";
+        for (String damaged : List.of(
+                text.replaceFirst(firstDigit, ""),
+                text.replaceFirst(firstDigit, text.matches("(?s)[^\n]*\n0.*") ? "1" : "0"),
+                text.substring(0, text.length() / 2))) {
+            Files.writeString(file("damaged"), damaged);
+            assertThat(type(2, "usig check ./alpha ./damaged")).contains("is damaged or cut off");
+        }
+        assertThat(type(2, "usig check ./alpha " + CHALLENGE)).contains("holds no answer");
+
+        Files.writeString(file(ANSWER), "Hello,\r\n> " + text.replace("\n", "\r\n> ") + "Regards", UTF_16);
+        type(0, "usig check ./alpha " + ANSWER);
+    }
+
+    @Test
+    void rootsMayBeAFolderOfPemAndDerFiles() throws Exception {
+        Path pem = Path.of("src/test/resources/root.pem");
+        Path folder = Files.createDirectory(file("roots"));
+        String challenge = "usig challenge ./alpha " + BETA + " --roots ./roots";
+        Files.writeString(folder.resolve("README"), "The makers' roots");
+        assertThat(type(2, challenge)).contains("has no file whose name ends with .pem");
+
+        Files.copy(pem, folder.resolve("one.pem"));
+        Files.write(
+                folder.resolve("two.CER"),
+                CertificateFiles.read(List.of(pem)).get(0).getEncoded());
+        assertThat(type(0, challenge + " --intermediates " + pem)).contains("a box with 2 root");
+
+        Files.writeString(folder.resolve("three.crt"), "<html>Not found</html>");
+        assertThat(type(2, challenge)).contains("three.crt is damaged, or is not an X.509 certificate");
+    }
+
+    @Test
+    void removalNeedsAConfirmation() {
+        assertThat(type(2, "usig remove ./beta")).contains("nothing has been changed", "--yes");
+        assertThat(file("beta/usig/key")).exists();
+
+        assertThat(type(0, "usig remove ./beta --yes")).contains("Deleted the pretended key.");
+        assertThat(file("beta/usig")).doesNotExist();
+        assertThat(type(2, "usig remove ./beta --yes")).contains("has no USIG in a device");
+    }
+
+    @Test
+    void initDoesNotPutAllUsigsIntoOneDevice() {
+        assertThat(type(2, "init ./all" + MINBFT)).contains("on its own machine", "card" + MINBFT);
+        assertThat(file("all")).doesNotExist();
+    }
+}
