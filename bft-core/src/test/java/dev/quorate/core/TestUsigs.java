@@ -135,6 +135,11 @@ public final class TestUsigs {
         }
 
         @Override
+        public boolean mayBlock() {
+            return false;
+        }
+
+        @Override
         public long lastCounter() {
             return last;
         }

@@ -46,6 +46,7 @@ final class StatusMeters {
         positions();
         map();
         traffic();
+        usig();
     }
 
     private void health() {
@@ -178,6 +179,17 @@ final class StatusMeters {
                     .tag("reason", reason.name())
                     .register(registry);
         }
+    }
+
+    /** All are 0 in PBFT. */
+    private void usig() {
+        counter("quorate.usig.uis", "UIs made", all -> (double) all.usig().uis());
+        counter(
+                "quorate.usig.seconds",
+                "Time that they took",
+                all -> all.usig().time().toNanos() / 1e9);
+        counter("quorate.usig.writes", "Writes that wear out the device", all ->
+                (double) all.usig().writes());
     }
 
     private void gauge(String name, String description, DoubleSupplier value) {

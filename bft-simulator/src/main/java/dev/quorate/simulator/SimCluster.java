@@ -21,6 +21,7 @@ import dev.quorate.simulator.byzantine.StaleReads;
 import dev.quorate.simulator.byzantine.Twins;
 import dev.quorate.simulator.byzantine.WatchLies;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
+import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.RunPlan;
@@ -150,6 +151,17 @@ final class SimCluster implements Operator.Machines {
                 addSingle(id, direct(id), true);
             }
         }
+        // A liar uses its counter beside its protocol, and does not wait for it.
+        boolean lies = nature == FaultyReplica.Nature.TWINS || nature == FaultyReplica.Nature.BYZANTINE;
+        if (!lies && hasSlowUsig(id)) {
+            world.usigs().block(id);
+        }
+    }
+
+    private boolean hasSlowUsig(ReplicaId id) {
+        return plan.faults().stream()
+                .anyMatch(fault ->
+                        fault.kind() == Fault.Kind.SLOW_USIG && fault.group().contains(new Peer.OfReplica(id)));
     }
 
     /** Whether not more replicas are faulty than the cluster tolerates with that configuration, and somebody asks for something. */

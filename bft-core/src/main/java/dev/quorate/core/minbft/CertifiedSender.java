@@ -1,91 +1,119 @@
 package dev.quorate.core.minbft;
 
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.wire.Drafts;
+import dev.quorate.core.wire.OwnCounter;
 import dev.quorate.core.wire.Verified;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Has the USIG certify this replica's messages, in the order in which they are sent (rule 5 of docs/minbft.md).
+ * Has the USIG certify this replica's messages (rule 5 of docs/minbft.md).
  *
- * <p>If the counter survives a crash, a message with a UI cannot be taken back. So its {@linkplain Drafts draft} is stored first.
- * The log keeps its order, so the proposal that a vote is for is durable by then, too. Other counters are lost or set back
- * together with the log, and certify at once.
+ * <p>A USIG in this process whose counter is lost or set back together with the log certifies at once. Any other one gets one
+ * message at a time, and the replica goes on meanwhile. If the counter survives a crash, the message's {@linkplain Drafts draft}
+ * is stored first. The log keeps its order, so the proposal that a vote is for is durable by then, too.
+ *
+ * <p>A message binds nobody until the USIG has it. So one that is obsolete by its turn is dropped, and a replica with a slower USIG
+ * than the others does not fall behind for good. Bound: a window of votes.
  */
 final class CertifiedSender {
-    /** @param ticket the message may be certified once this is reported durable */
-    private record Queued(ReplicaMessage message, long ticket) {}
-
     private final ReplicaParts parts;
     private final Consumer<Verified<ReplicaMessage>> certified;
-    private final Deque<Queued> queue = new ArrayDeque<>();
+    private final UiTime uiTime;
+    private final List<ReplicaMessage> queue = new ArrayList<>();
 
-    private long drafts;
-    private long durable;
-
-    /** Whether a report has been requested since the last message was certified, because the USIG is full. */
-    private boolean awaitsRoom;
+    /** The message that the USIG has; null if there is none. */
+    private ReplicaMessage underWay;
 
     /** @param certified gets each message with its UI, before any other replica does */
     CertifiedSender(ReplicaParts parts, Consumer<Verified<ReplicaMessage>> certified) {
         this.parts = parts;
         this.certified = certified;
+        uiTime = new UiTime(
+                parts.sealer.counter().map(OwnCounter::expectedUiTime).orElse(Duration.ZERO));
+        parts.synchronizer.allowForUis(uiTime.millis());
     }
 
     void send(ReplicaMessage message) {
         if (parts.mode() == Mode.LEARNING) {
             parts.effects.add(new Effect.Halt("it would send " + message + ", although it has lost its store"));
-            return;
-        }
-        if (parts.sealer.needsDrafts()) {
-            persistDraft(message);
-            parts.effects.add(new Effect.ReportKept(++drafts));
-        }
-        queue.add(new Queued(message, drafts));
-        if (queue.size() == 1) {
-            certifyDurable();
+        } else if (!isWaiting() && counter().certifiesAtOnce()) {
+            certified.accept(parts.sealer.seal(message));
+        } else {
+            queue.add(message);
         }
     }
 
     /** Whether a message waits for its UI. */
     boolean isWaiting() {
-        return !queue.isEmpty();
+        return isUnderWay() || !queue.isEmpty();
     }
 
-    /** All records that were persisted before {@code ticket} was requested are durable. */
-    void onDurable(long ticket) {
-        durable = Math.max(durable, ticket);
-        certifyDurable();
+    /** Whether the counter may have moved for a message that this replica has not stored yet. */
+    boolean isUnderWay() {
+        return underWay != null;
     }
 
-    private void certifyDurable() {
-        while (!queue.isEmpty() && queue.element().ticket() <= durable) {
-            if (!parts.sealer.canCertify()) {
-                // The USIG has room again once the messages that it has certified are durable.
-                if (!awaitsRoom) {
-                    awaitsRoom = true;
-                    parts.effects.add(new Effect.ReportKept(durable));
-                }
-                return;
+    /**
+     * After every event: gives the USIG the next message, unless it has one.
+     *
+     * @param isCommitted whether this replica has seen a batch committed at a position
+     */
+    void certifyNext(Predicate<SequenceNumber> isCommitted) {
+        if (queue.isEmpty()) {
+            return;
+        }
+        queue.removeIf(this::isObsolete);
+        if (!isUnderWay() && !queue.isEmpty()) {
+            underWay = queue.remove(mostUrgent(isCommitted));
+            persistDraft();
+            parts.effects.add(new Effect.Certify(parts.sealer.toCertify(underWay)));
+        }
+    }
+
+    private boolean isObsolete(ReplicaMessage message) {
+        return MinMessages.viewOf(message).compareTo(parts.view()) < 0
+                || (message instanceof MinCommit commit
+                        && !commit.prepare().sequenceNumber().isAfter(parts.window.low()));
+    }
+
+    /** The oldest message. But a vote for a batch that is committed without it waits until there is nothing else. */
+    private int mostUrgent(Predicate<SequenceNumber> isCommitted) {
+        for (int i = 0; i < queue.size(); i++) {
+            if (!(queue.get(i) instanceof MinCommit commit
+                    && isCommitted.test(commit.prepare().sequenceNumber()))) {
+                return i;
             }
-            awaitsRoom = false;
-            certified.accept(parts.sealer.seal(queue.remove().message()));
+        }
+        return 0;
+    }
+
+    void onCertified(Event.Certified answer) {
+        ReplicaMessage message = underWay;
+        underWay = null;
+        uiTime.add(answer.took());
+        parts.synchronizer.allowForUis(uiTime.millis());
+        certified.accept(parts.sealer.seal(message, answer.ui()));
+    }
+
+    /** Stores the draft of the message that the USIG has: before it gets it, and again before records are discarded. */
+    void persistDraft() {
+        if (isUnderWay() && counter().needsDrafts()) {
+            parts.effects.add(new Effect.Persist(parts.window.low(), parts.sealer.draft(underWay)));
         }
     }
 
-    /** Records are about to be discarded: stores the drafts again that have no UI yet. */
-    void persistAgain() {
-        if (!queue.isEmpty() && parts.sealer.needsDrafts()) {
-            queue.forEach(waiting -> persistDraft(waiting.message()));
-        }
-    }
-
-    private void persistDraft(ReplicaMessage message) {
-        parts.effects.add(new Effect.Persist(parts.window.low(), parts.sealer.draft(message)));
+    private OwnCounter counter() {
+        return parts.sealer.counter().orElseThrow();
     }
 }

@@ -173,8 +173,19 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     }
 
     @Override
-    protected void onKept(long ticket) {
-        streams.onDurable(ticket);
+    protected void onCertified(Event.Certified answer) {
+        streams.certifier().onCertified(answer);
+    }
+
+    /** The next epoch has to pass on every message that has a UI. */
+    @Override
+    protected boolean mayLeaveEpoch() {
+        return !streams.certifier().isUnderWay();
+    }
+
+    @Override
+    protected void endStep() {
+        streams.certifier().certifyNext(at -> decided(at).isPresent());
     }
 
     @Override

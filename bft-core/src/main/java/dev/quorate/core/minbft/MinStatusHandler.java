@@ -124,8 +124,15 @@ final class MinStatusHandler implements Retransmission.Progress {
             long theirs = status.handled().get(stream.of.value());
             if (theirs > stream.last() && hasWaitedFor(stream) && parts.hasScheduledStable()) {
                 ask(peer, new Name(stream.of, stream.last() + 1));
+            } else if (theirs < stream.last() && hasWaitedFor(stream) && isBehind(status)) {
+                // The stream's sender may be gone, and the peer fetches only what a STATUS shows it.
+                retransmission.announce();
             }
         }
+    }
+
+    private boolean isBehind(MinStatus status) {
+        return parts.execution.executed().isAfter(status.executed());
     }
 
     /** Whether the next message of a stream did not come in a whole interval: until then it may be on its way. */

@@ -30,7 +30,7 @@ final class OldCopy {
             return;
         }
         known = place;
-        if (place > sealer.nextPlace()) {
+        if (place > sealer.counter().orElseThrow().nextPlace()) {
             parts.effects.add(new Effect.Halt("the other replicas have messages of " + parts.self
                     + " that its USIG does not know. Its store and its USIG are an old copy, or it ran elsewhere in the"
                     + " meantime. Delete its store, and start it again: then it rejoins"));

@@ -75,10 +75,13 @@ final class Ordering implements Proposer.Ordering {
         streams.send(prepare);
     }
 
-    /** Until the streams are known, this replica may have proposed something else before a restart. */
+    /**
+     * Until the streams are known, this replica may have proposed something else before a restart. And while its USIG is busy, the
+     * next batch grows.
+     */
     @Override
     public boolean isReady() {
-        return streams.areKnown();
+        return streams.areKnown() && !streams.hasUnsent();
     }
 
     @Override
@@ -103,7 +106,28 @@ final class Ordering implements Proposer.Ordering {
         }
     }
 
-    /** The last position that this replica proposed as the primary of {@code view}, or the one before the view's first. */
+    /**
+     * The new primary passes over the first positions of its beginning, as far as it has seen them committed: each would cost every
+     * replica a UI. The others find the same votes in the streams, unless one of these holds more than they can read.
+     */
+    void skipCommitted(Beginning beginning) {
+        if (streams.all().stream().anyMatch(stream -> stream.room.isOverfull())) {
+            return;
+        }
+        for (SequenceNumber at = proposed(beginning.view()).next();
+                !at.isAfter(beginning.high()) && isCommitted(at);
+                at = at.next()) {
+            proposed = at;
+            proposedIn = beginning.view();
+        }
+    }
+
+    private boolean isCommitted(SequenceNumber at) {
+        return !at.isAfter(parts.window.low())
+                || log.find(at).flatMap(MinBftSlot::committedBatch).isPresent();
+    }
+
+    /** The last position that this replica proposed or passed over as the primary of {@code view}, or the one before the view's first. */
     SequenceNumber proposed(View view) {
         if (view.equals(proposedIn)) {
             return proposed;

@@ -112,8 +112,8 @@ final class Streams {
         return certifier.isWaiting();
     }
 
-    void onDurable(long ticket) {
-        certifier.onDurable(ticket);
+    CertifiedSender certifier() {
+        return certifier;
     }
 
     // --- in order
@@ -360,7 +360,7 @@ final class Streams {
         }
         // This may be the only record of the USIG's counter.
         newestOwn.ifPresent(this::persistIfGone);
-        certifier.persistAgain();
+        certifier.persistDraft();
     }
 
     /** A message that was handled or sent before a restart. */

@@ -294,6 +294,9 @@ final class ViewChanges {
 
     private void enterIfPossible(Beginning beginning) {
         View view = beginning.view();
+        if (parts.isPrimary()) {
+            ordering.skipCommitted(beginning);
+        }
         if (parts.isPrimary() && !mayPropose(view, beginning)) {
             if (parts.window.low().isAfter(ordering.proposed(view))) {
                 // The batches below the stable checkpoint may be gone everywhere.

@@ -11,6 +11,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigDurability;
@@ -29,7 +30,10 @@ import java.util.function.Function;
 
 /**
  * A replica's own USIG, for as long as the replica runs. It is open while the protocol is MinBFT and the replica has not lost its
- * store. For one thread.
+ * store.
+ *
+ * <p>For one thread, except {@link #certify}. While that runs, the protocol stays in its epoch, and nothing else here calls a USIG
+ * that may block.
  */
 final class OwnUsig implements AutoCloseable {
     /** Confirming may cost a round trip to a device, so it is done for this many counters at once. */
@@ -48,7 +52,13 @@ final class OwnUsig implements AutoCloseable {
     private Usig usig;
 
     /** The counter up to which all certified messages are in the store. */
-    private long persisted;
+    private volatile long persisted;
+
+    // What the open USIG has said of itself.
+    private long generation;
+    private boolean mayBlock;
+    private boolean isInLog;
+    private final UsigMeter meter = new UsigMeter();
 
     OwnUsig(Platform platform, Optional<Path> directory, DurableState store) {
         this.platform = platform;
@@ -102,10 +112,14 @@ final class OwnUsig implements AutoCloseable {
             }
             throw e;
         }
-        if (usig.durability() == UsigDurability.LOG) {
+        isInLog = usig.durability() == UsigDurability.LOG;
+        if (isInLog) {
             requireSyncedLog();
         }
         persisted = usig.lastCounter();
+        generation = usig.identity().epoch();
+        mayBlock = usig.mayBlock();
+        meter.read(usig);
         return usig;
     }
 
@@ -164,7 +178,6 @@ final class OwnUsig implements AutoCloseable {
 
     /** Notes in the store that the USIG's generation has begun. A counter in the log can only be opened again after that. */
     void noteGeneration(Optional<KnownCounter> known) throws StoreException {
-        long generation = usig.identity().epoch();
         if (known.filter(counter -> counter.epoch() == generation).isEmpty()) {
             store.note(new KnownCounter(generation, 0));
         }
@@ -206,7 +219,8 @@ final class OwnUsig implements AutoCloseable {
     /** The store has all messages from before the start. */
     void onRecovered() throws IOException {
         draftFiles().delete();
-        onPersisted();
+        persisted = usig.lastCounter();
+        confirmIfDue();
     }
 
     private DraftFiles draftFiles() {
@@ -215,27 +229,45 @@ final class OwnUsig implements AutoCloseable {
 
     // --- while the replica runs
 
-    /** All messages that were certified so far are durable, so the USIG need not be able to give their UIs again. */
-    void onPersisted() throws IOException {
-        if (usig == null) {
-            return;
+    /** Whether {@link #certify} needs a thread of its own. */
+    boolean mayBlock() {
+        return mayBlock;
+    }
+
+    /** The messages of all earlier UIs are durable by now, so the USIG has room. */
+    UniqueIdentifier certify(Digest message) throws IOException {
+        confirmIfDue();
+        UniqueIdentifier ui = usig.createUi(message);
+        meter.read(usig);
+        return ui;
+    }
+
+    UsigMeter meter() {
+        return meter;
+    }
+
+    /** The messages up to {@code counter} are durable, so the USIG need not be able to give their UIs again. */
+    void onPersisted(long counter) throws IOException {
+        meter.onUis(counter - persisted);
+        persisted = counter;
+        if (!mayBlock) {
+            confirmIfDue();
         }
-        persisted = usig.lastCounter();
-        long unconfirmed = persisted - usig.lastConfirmed();
-        if (unconfirmed > 0 && (isInLog() || unconfirmed >= Math.min(CONFIRM_AT_ONCE, usig.maxUnconfirmed() / 2))) {
-            usig.confirm(persisted);
+    }
+
+    private void confirmIfDue() throws IOException {
+        long counter = persisted;
+        long unconfirmed = counter - usig.lastConfirmed();
+        if (unconfirmed > 0 && (isInLog || unconfirmed >= Math.min(CONFIRM_AT_ONCE, usig.maxUnconfirmed() / 2))) {
+            usig.confirm(counter);
         }
     }
 
     /** Records are about to be discarded. If the counter is the tail of the log, it must outlive them. */
     void beforeDiscard() throws StoreException {
-        if (isInLog()) {
-            store.note(new KnownCounter(usig.identity().epoch(), persisted));
+        if (usig != null && isInLog) {
+            store.note(new KnownCounter(generation, persisted));
         }
-    }
-
-    private boolean isInLog() {
-        return usig != null && usig.durability() == UsigDurability.LOG;
     }
 
     /**
@@ -245,15 +277,15 @@ final class OwnUsig implements AutoCloseable {
      */
     UsigIdentity renew(long least) throws IOException {
         close();
-        for (long generation = least; ; generation++) {
+        for (long next = least; ; next++) {
             try {
                 KnownCounter start =
-                        new KnownCounter(provider.renew(context, generation).epoch(), 0);
+                        new KnownCounter(provider.renew(context, next).epoch(), 0);
                 store.note(start);
                 return open(Optional.of(start)).identity();
             } catch (IllegalArgumentException e) {
                 // The USIG may have reached a later generation than this replica remembers.
-                if (generation >= least + KnownUsigs.LONGEST_STEP) {
+                if (next >= least + KnownUsigs.LONGEST_STEP) {
                     throw new IOException("the USIG does not begin a new generation: " + e.getMessage(), e);
                 }
             }

@@ -1,7 +1,6 @@
 package dev.quorate.core.runtime;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.MapService;
 import dev.quorate.core.ReplicaId;
@@ -22,8 +21,10 @@ import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.OwnCounter;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
@@ -42,7 +43,7 @@ import org.slf4j.event.Level;
  *
  * <p>The store, the USIG and the service live as long as the replica. Only the {@link ReplicaCore} belongs to an epoch.
  *
- * <p>For one thread at a time, except {@link #keep}. After an exception the replica must send nothing more.
+ * <p>For one thread at a time, except {@link #keep} and {@link #certify}. After an exception the replica must send nothing more.
  */
 public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable {
     /**
@@ -325,7 +326,10 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     @Override
     public void persist(List<Effect.Persist> records) throws IOException {
         store.persist(records);
-        usig.onPersisted();
+        Optional<OwnCounter> counter = current.core().sealer().counter();
+        if (counter.isPresent()) {
+            usig.onPersisted(counter.get().lastSealed());
+        }
     }
 
     @Override
@@ -337,6 +341,21 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /** Returns when a state is durable. For one other thread at a time. */
     public void keep(SequenceNumber at, StateImage image) throws StoreException {
         store.keep(at, image);
+    }
+
+    /** Whether {@link #certify} may wait for a device, and so needs another thread than the protocol's. */
+    public boolean usigMayBlock() {
+        return usig.mayBlock();
+    }
+
+    /** Makes the UI that the protocol has asked for. */
+    public UniqueIdentifier certify(Effect.Certify wanted) throws IOException {
+        return usig.certify(wanted.message());
+    }
+
+    /** On any thread. */
+    public UsigMeter usigMeter() {
+        return usig.meter();
     }
 
     /** Begins a generation of the USIG, which the others trust once they have executed this replica's REJOIN. */

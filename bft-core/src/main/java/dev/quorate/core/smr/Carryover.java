@@ -13,11 +13,12 @@ import java.util.TreeMap;
  * erase any of this by doing so. None of it is stored: a restart begins with {@link #NONE}.
  *
  * @param timeoutDoublings how often the view timeout has doubled
+ * @param uiMillis how long a UI takes; 0 in PBFT
  * @param paces the best periods of the last primaries, oldest first
  * @param chunks what an unfinished state transfer has fetched, by digest
  */
-public record Carryover(int timeoutDoublings, List<Pace> paces, SortedMap<Digest, Bytes> chunks) {
-    public static final Carryover NONE = new Carryover(0, List.of(), new TreeMap<>());
+public record Carryover(int timeoutDoublings, long uiMillis, List<Pace> paces, SortedMap<Digest, Bytes> chunks) {
+    public static final Carryover NONE = new Carryover(0, 0, List.of(), new TreeMap<>());
 
     /** How many requests a primary ordered in one period, and how long they waited on average. */
     public record Pace(ReplicaId primary, long requests, double waitMillis) {}

@@ -58,8 +58,11 @@ public sealed interface Effect {
      */
     record Persist(SequenceNumber sequenceNumber, Bytes record) implements Effect {}
 
-    /** Report {@link Event.Kept} once all earlier records are durable. */
-    record ReportKept(long ticket) implements Effect {}
+    /**
+     * Have the USIG give a message its next counter, and report {@link Event.Certified}. The protocol asks for one UI at a time,
+     * and only after it has stored the message of the last one.
+     */
+    record Certify(Digest message) implements Effect {}
 
     /** Records and states below a stable checkpoint are not needed any more; but the newest state stays. */
     record Discard(SequenceNumber stable) implements Effect {}

@@ -15,7 +15,9 @@ import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigIdentity;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -109,8 +111,12 @@ public sealed interface Event {
     /** This replica's USIG has begun a new epoch, as {@link Effect.RenewUsig} asked for. */
     record UsigRenewed(UsigIdentity identity) implements Event {}
 
-    /** The records that {@link Effect.ReportKept} asked about are durable. */
-    record Kept(long ticket) implements Event {}
+    /**
+     * The USIG has answered {@link Effect.Certify}.
+     *
+     * @param took how long it needed for that
+     */
+    record Certified(UniqueIdentifier ui, Duration took) implements Event {}
 
     /** A message arrived and was found valid. */
     record Received(Verified<? extends Message> message) implements Event {}

@@ -16,9 +16,6 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.Signer;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
-import dev.quorate.usig.UsigDurability;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +26,7 @@ public final class Sealer {
     private final long membershipEpoch;
     private final int self;
     private final Signer signer;
-    private final Optional<Usig> usig;
+    private final Optional<OwnCounter> counter;
 
     private final Authenticators authenticators;
 
@@ -54,7 +51,7 @@ public final class Sealer {
             Optional<Usig> usig,
             Authenticators authenticators) {
         this.authenticators = authenticators;
-        this.usig = usig;
+        this.counter = usig.map(OwnCounter::new);
 
         this.clusterId = clusterId;
         this.membershipEpoch = membershipEpoch;
@@ -68,9 +65,9 @@ public final class Sealer {
                 config.clusterId(), config.epoch().code(), self.value(), signer, Optional.empty(), authenticators);
     }
 
-    /** Whether the counter survives a crash, so that a message needs a durable {@linkplain Drafts draft} before its UI. */
-    public boolean needsDrafts() {
-        return usig().durability() == UsigDurability.DURABLE;
+    /** This replica's USIG; empty in PBFT, and while the replica has lost its store. */
+    public Optional<OwnCounter> counter() {
+        return counter;
     }
 
     /** The frame that {@link #seal} makes of a message, without its UI. */
@@ -78,19 +75,9 @@ public final class Sealer {
         return MessageCodec.encode(alone(message).beside(bodyOf(message)));
     }
 
-    /** Whether the USIG has room for another identifier that is not confirmed. */
-    public boolean canCertify() {
-        return usig().lastCounter() - usig().lastConfirmed() < usig().maxUnconfirmed();
-    }
-
-    private Usig usig() {
-        return usig.orElseThrow(() -> new IllegalStateException("this replica has no USIG"));
-    }
-
-    /** The place that the next message with a UI gets in this replica's stream. */
-    public long nextPlace() {
-        Usig own = usig();
-        return UniqueIdentifier.firstPlace(own.identity().epoch()) + own.lastCounter();
+    /** What the USIG has to certify for a message. */
+    public Digest toCertify(ReplicaMessage message) {
+        return Digest.sha256(alone(message).signedBytes());
     }
 
     /**
@@ -102,15 +89,31 @@ public final class Sealer {
         Envelope alone = alone(message);
         Bytes body = message instanceof Request ? authenticators.over(alone) : bodyOf(message);
         Envelope unsigned = alone.beside(body);
-        Envelope envelope =
-                switch (message.type().proof()) {
-                    case SIGNATURE -> unsigned.with(Bytes.wrap(signer.sign(unsigned.signedBytes())));
-                    case UI -> unsigned.with(Ui.encode(createUi(unsigned)));
-                    case CHANNEL -> unsigned;
-                };
+        return switch (message.type().proof()) {
+            case SIGNATURE -> framed(message, unsigned.with(Bytes.wrap(signer.sign(unsigned.signedBytes()))));
+            case UI -> certified(message, unsigned, ownCounter().createUi(Digest.sha256(unsigned.signedBytes())));
+            case CHANNEL -> framed(message, unsigned);
+        };
+    }
+
+    /** Seals a message with the UI that the USIG has made {@linkplain #toCertify for it}. */
+    public <M extends ReplicaMessage> Verified<M> seal(M message, UniqueIdentifier ui) {
+        return certified(message, alone(message).beside(bodyOf(message)), ui);
+    }
+
+    private <M extends Message> Verified<M> certified(M message, Envelope unsigned, UniqueIdentifier ui) {
+        ownCounter().onSealed(ui);
+        return framed(message, unsigned.with(Ui.encode(ui)));
+    }
+
+    private OwnCounter ownCounter() {
+        return counter.orElseThrow(() -> new IllegalStateException("this replica has no USIG"));
+    }
+
+    private static <M extends Message> Verified<M> framed(M message, Envelope envelope) {
         Bytes frame = MessageCodec.encode(envelope);
         // The body ends the frame: the batch is held there, and nowhere else.
-        Bytes place = frame.last(body.length());
+        Bytes place = frame.last(envelope.body().length());
         return new Verified<>(within(message, place), envelope.beside(place), frame);
     }
 
@@ -198,14 +201,5 @@ public final class Sealer {
         return message instanceof ClientMessage said
                 ? said.client().value()
                 : ((ReplicaMessage) message).replica().value();
-    }
-
-    private UniqueIdentifier createUi(Envelope unsigned) {
-
-        try {
-            return usig().createUi(Digest.sha256(unsigned.signedBytes()));
-        } catch (IOException e) {
-            throw new UncheckedIOException("the USIG does not work", e);
-        }
     }
 }

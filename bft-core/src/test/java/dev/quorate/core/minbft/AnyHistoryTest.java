@@ -11,7 +11,7 @@ import net.jqwik.api.Property;
 /** Correct replicas that crash, lag behind and lose messages agree, and go on once that is over. */
 final class AnyHistoryTest extends History {
     private static final List<Class<? extends Event>> SLOW =
-            List.of(Event.SnapshotTaken.class, Event.Kept.class, Event.Executed.class, Event.StateInstalled.class);
+            List.of(Event.SnapshotTaken.class, Event.Certified.class, Event.Executed.class, Event.StateInstalled.class);
 
     private Random random;
 

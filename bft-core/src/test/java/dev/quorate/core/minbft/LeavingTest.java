@@ -11,9 +11,13 @@ import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPast;
+import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.PositionLog;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Digest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -49,13 +53,18 @@ final class LeavingTest extends StreamParts {
 
     @Test
     void aViewChangeThatWaitsForItsUiCounts() {
-        parts = new ReplicaParts(
-                keys.config(), SELF, keys.replicaSealer(1, TestUsigs.of(1).durable()), rules, view -> {});
+        TestUsigs.Counter usig = TestUsigs.of(1).durable();
+        parts = new ReplicaParts(keys.config(), SELF, keys.replicaSealer(1, usig), rules, view -> {});
         Streams slow = new Streams(parts, rules, viewChanges::ofVotes, null);
         viewChanges.set(slow, null, null);
 
-        assertThat(List.of(sendsFor(2), sendsFor(2))).containsExactly(true, false);
-        assertThat(slow.hasUnsent()).isTrue();
+        viewChanges.leftFor(new View(2));
+        viewChanges.leftFor(new View(2));
+        slow.certifier().certifyNext(at -> false);
+        Digest asked = parts.sealer.toCertify(new MinViewChange(SELF, new View(2)));
+        slow.certifier().onCertified(new Event.Certified(usig.createUi(asked), Duration.ZERO));
+
+        assertThat(slow.hasUnsent()).isFalse();
     }
 
     @Test

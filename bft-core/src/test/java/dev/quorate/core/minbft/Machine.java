@@ -21,9 +21,11 @@ import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.usig.IssuedUi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -51,6 +54,9 @@ final class Machine {
 
     private boolean putBack;
 
+    /** The UI that the USIG has made, and the replica has not got. */
+    private Optional<IssuedUi> underWay = Optional.empty();
+
     private final Map<TimerId, Long> timers = new LinkedHashMap<>();
     private final Deque<Event> events = new ArrayDeque<>();
     private boolean handling;
@@ -62,6 +68,9 @@ final class Machine {
 
     /** What its service answers to every operation. */
     Bytes result = Bytes.EMPTY;
+
+    /** How long its USIG says that each UI took. */
+    Duration uiTime = Duration.ZERO;
 
     final List<String> executed = new ArrayList<>();
     final List<Notice> notices = new ArrayList<>();
@@ -117,12 +126,23 @@ final class Machine {
     /** It crashes, and goes on with what is in its store. */
     void restart() {
         handling = false; // It may have halted.
+        underWay.filter(any -> remembers).ifPresent(this::completeDraft);
+        underWay = Optional.empty();
         List<Verified<? extends Message>> kept = new ArrayList<>();
         records.stream()
                 .map(Effect.Persist::record)
                 .filter(record -> !Drafts.isDraft(record))
                 .forEach(record -> kept.add(accepted(record)));
         begin(new Event.Recovered(states, kept, !remembers, false));
+    }
+
+    private void completeDraft(IssuedUi issued) {
+        Effect.Persist draft = records.stream()
+                .filter(record -> Drafts.digestOf(record.record()).equals(Optional.of(issued.message())))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(id + " has a counter without its message"));
+        records.add(new Effect.Persist(
+                draft.sequenceNumber().plus(2L * Cluster.WINDOW), Drafts.complete(draft.record(), issued.ui())));
     }
 
     /** It loses its store, and its USIG goes on; it starts with the first configuration. */
@@ -204,6 +224,8 @@ final class Machine {
             Event next = events.remove();
             if (next instanceof Event.SnapshotTaken taken) {
                 states.put(taken.sequenceNumber(), taken.image());
+            } else if (next instanceof Event.Certified) {
+                underWay = Optional.empty();
             }
             replica.handle(next).forEach(this::carryOut);
         }
@@ -265,8 +287,9 @@ final class Machine {
             while (states.size() > 1 && states.firstKey().compareTo(discard.stable()) < 0) {
                 states.pollFirstEntry();
             }
-        } else if (effect instanceof Effect.ReportKept asked) {
-            done(new Event.Kept(asked.ticket()));
+        } else if (effect instanceof Effect.Certify wanted) {
+            underWay = Optional.of(new IssuedUi(wanted.message(), usig.createUi(wanted.message())));
+            done(new Event.Certified(underWay.get().ui(), uiTime));
         } else if (effect instanceof Effect.Execute execute) {
             List<String> operations =
                     execute.operations().stream().map(o -> o.asString()).toList();

@@ -202,7 +202,7 @@ final class OrderingTest extends History {
     @Test
     void h7AVoteWaitsUntilItsBatchIsDurable() {
         beginAs(1, 3);
-        self().hold(Event.Kept.class);
+        self().hold(Event.Certified.class);
 
         tell(prepare(0, 1, batch(1)));
         assertThat(votes()).isEmpty();
@@ -215,7 +215,7 @@ final class OrderingTest extends History {
     @Test
     void c2ADraftThatWaitsForItsUiOutlivesCheckpoints() {
         beginAs(1, 3);
-        self().hold(Event.Kept.class);
+        self().hold(Event.Certified.class);
         tell(prepare(0, 1, batch(1)));
         assertThat(self().drafts()).isEqualTo(1);
 

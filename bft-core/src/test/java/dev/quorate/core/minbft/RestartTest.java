@@ -201,7 +201,7 @@ final class RestartTest extends History {
     @Test
     void c5AReplicaThatCrashesBeforeItSaysThatItHasLeftDoesSoLater() {
         beginAs(2, 3);
-        self().hold(Event.Kept.class);
+        self().hold(Event.Certified.class);
         tell(prepare(0, 1, batch(1)));
         demand(1, 0, 1);
         tell(viewChange(0, 1), viewChange(1, 1));

@@ -345,21 +345,32 @@ final class StreamsStepsTest extends StreamParts {
     }
 
     @Test
-    void c2AMessageIsCertifiedOnceItsDraftIsDurableAndTheUsigHasRoom() {
-        TestUsigs.Counter usig = TestUsigs.of(1).durable();
+    void c2ADurableCounterMovesOnlyAfterTheDraftIsStored() {
+        parts = new ReplicaParts(
+                keys.config(), SELF, keys.replicaSealer(1, TestUsigs.of(1).durable()), rules, view -> {});
+        CertifiedSender sender = new CertifiedSender(parts, handled::add);
+        MinViewChange message = new MinViewChange(SELF, new View(1));
+        sender.send(message);
+
+        assertThat(step(() -> repeat(2, () -> sender.certifyNext(at -> false))).effects())
+                .containsExactly(
+                        new Effect.Persist(seq(0), parts.sealer.draft(message)),
+                        new Effect.Certify(parts.sealer.toCertify(message)));
+        assertThat(handled).isEmpty();
+    }
+
+    @Test
+    void aCounterInTheLogCertifiesAtOnceUnlessItIsFull() {
+        TestUsigs.Counter usig = TestUsigs.of(1);
         parts = new ReplicaParts(keys.config(), SELF, keys.replicaSealer(1, usig), rules, view -> {});
         CertifiedSender sender = new CertifiedSender(parts, handled::add);
         sender.send(new MinViewChange(SELF, new View(1)));
-        assertThat(step().effects()).hasSize(2).endsWith(new Effect.ReportKept(1));
-
         usig.setFull(true);
-        assertThat(step(() -> repeat(2, () -> sender.onDurable(1))).effects())
-                .containsExactly(new Effect.ReportKept(1));
-        assertThat(sender.isWaiting()).isTrue();
+        sender.send(new MinViewChange(SELF, new View(2)));
 
-        usig.setFull(false);
-        sender.onDurable(1);
         assertThat(handled).hasSize(1);
-        assertThat(sender.isWaiting()).isFalse();
+        assertThat(step(() -> sender.certifyNext(at -> false)).effects())
+                .singleElement()
+                .isInstanceOf(Effect.Certify.class);
     }
 }

@@ -281,14 +281,14 @@ final class ViewChangeStepsTest extends Solo {
     }
 
     @Test
-    void aPrimaryThatLacksABatchOfItsViewWaitsAndGivesUpOnceThatIsStable() {
+    void aPrimaryThatLacksABatchOfItsViewWaitsAndGoesOnOnceThatIsStable() {
         start(1, 3);
 
         Step step = on(begun(beginning(1, 0, batch(1)), 0, 2));
 
         assertThat(entered(step)).isEmpty();
         assertThat(step.sent(ReqViewChange.class)).isEmpty();
-        assertThat(on(stableAt(4)).sent(ReqViewChange.class)).hasSize(1);
+        assertThat(entered(on(stableAt(4)))).hasSize(1);
     }
 
     @Test

@@ -119,7 +119,7 @@ final class ViewChangeTest extends History {
         beginAs(1, 3);
         demand(1, 0, 2);
         tell(viewChange(0, 1));
-        self().hold(Event.Kept.class);
+        self().hold(Event.Certified.class);
         tell(accept(0, beginning(1, 0)));
         tell(cluster.keys.request(cluster.first, 1, batch(1).encoded()));
         assertThat(self().replica().status().view()).isEqualTo(new View(1));
@@ -135,7 +135,7 @@ final class ViewChangeTest extends History {
         beginAs(1, 3);
         demand(1, 0, 2);
         self().loseOneMessage();
-        self().hold(Event.Kept.class);
+        self().hold(Event.Certified.class);
 
         tell(viewChange(0, 1));
         for (int sync = 0; sync < 3; sync++) {
@@ -177,7 +177,9 @@ final class ViewChangeTest extends History {
         assertThatItFinds(beginning);
         assertThat(proposed(1)).isEmpty();
         tell(accept(2, beginning));
-        assertThat(proposed(1)).isEqualTo(beginning.digests());
+        assertThat(proposed(1))
+                .as("it has seen the first one committed")
+                .isEqualTo(beginning.digests().subList(1, 3));
     }
 
     @Test
@@ -243,7 +245,7 @@ final class ViewChangeTest extends History {
         for (int at = 1; at <= 6; at++) {
             tell(prepare(0, at, batch(at)));
         }
-        self().hold(Event.Kept.class);
+        self().hold(Event.Certified.class);
         demand(1, 0, 2);
         tell(prepare(0, 7, batch(7)), viewChange(0, 1));
         assertThat(said(self(), MinNewView.class)).isEmpty();

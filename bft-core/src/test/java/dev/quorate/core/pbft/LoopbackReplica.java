@@ -197,8 +197,6 @@ final class LoopbackReplica {
             cluster.reads().add(number);
         } else if (effect instanceof Effect.ForService work) {
             service.carryOut(work);
-        } else if (effect instanceof Effect.ReportKept asked) {
-            handle(new Event.Kept(asked.ticket()));
         } else if (effect instanceof Effect.StartTimer start && start.timer().kind() == TimerId.Kind.VIEW) {
             viewTimer = start.timer();
             ticksLeft = start.delay().dividedBy(config().limits().period(Limit.STATUS_INTERVAL));

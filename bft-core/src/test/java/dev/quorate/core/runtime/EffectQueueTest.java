@@ -52,7 +52,7 @@ final class EffectQueueTest implements EffectQueue.Store {
     }
 
     private static Effect effect(long ticket) {
-        return new Effect.ReportKept(ticket);
+        return new Effect.RenewUsig(ticket);
     }
 
     private static Effect.Persist record(long number) {

@@ -13,14 +13,19 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.View;
 import dev.quorate.core.message.MinPast;
+import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.storage.Condition;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.LogEntry;
+import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
@@ -38,6 +43,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Store and USIG fit together after every start: no counter is used twice, and none is left without its message. */
 class OwnUsigTest {
+    private static final int MORE_THAN_UNCONFIRMED = 1100;
+
     @TempDir
     private Path directory;
 
@@ -48,7 +55,8 @@ class OwnUsigTest {
         RealUsigs cluster = new RealUsigs(directory, "synced");
         List<Bytes> sent = new ArrayList<>();
         try (ReplicaLifecycle replica = cluster.open()) {
-            assertThat(replica.current().core().sealer().needsDrafts()).isTrue();
+            assertThat(replica.current().core().sealer().counter().orElseThrow().needsDrafts())
+                    .isTrue();
             persist(replica, 0, drafts(replica, 1, 4));
             sent.addAll(certify(replica, 1, 1));
             persist(replica, 0, sent);
@@ -88,14 +96,30 @@ class OwnUsigTest {
     void whatIsStoredIsConfirmedSoTheUsigNeverFillsUp() throws IOException {
         RealUsigs cluster = new RealUsigs(directory, "synced");
         try (ReplicaLifecycle replica = cluster.open()) {
-            int view = 0;
-            while (replica.current().core().sealer().canCertify()) {
-                view++;
-                certify(replica, view, view);
+            Sealer sealer = replica.current().core().sealer();
+            for (int view = 1; view <= MORE_THAN_UNCONFIRMED; view++) {
+                MinViewChange message = new MinViewChange(replica.membership().self(), new View(view));
+                UniqueIdentifier ui = replica.certify(new Effect.Certify(sealer.toCertify(message)));
+                persist(replica, 0, List.of(sealer.seal(message, ui).frame()));
             }
-            persist(replica, 0, List.of());
 
-            assertThat(replica.current().core().sealer().canCertify()).isTrue();
+            assertThat(replica.usigMeter().uis()).isEqualTo(MORE_THAN_UNCONFIRMED);
+        }
+    }
+
+    @Test
+    void aUiWhoseAnswerIsOnTheWayIsNotNotedInTheLog() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "log");
+        try (ReplicaLifecycle replica = cluster.open()) {
+            persist(replica, 0, certify(replica, 1, 2));
+            replica.certify(new Effect.Certify(Digest.sha256()));
+            persist(replica, 0, List.of());
+            replica.discard(new Effect.Discard(SequenceNumber.ZERO));
+        }
+
+        try (ReplicaLifecycle replica = cluster.open()) {
+            assertThat(replica.current().core().sealer().counter().orElseThrow().lastSealed())
+                    .isEqualTo(2);
         }
     }
 
@@ -134,7 +158,13 @@ class OwnUsigTest {
         RealUsigs cluster = new RealUsigs(directory, "log");
         for (int run = 0; run < 3; run++) {
             try (ReplicaLifecycle replica = cluster.open()) {
-                assertThat(replica.current().core().sealer().needsDrafts()).isFalse();
+                assertThat(replica.current()
+                                .core()
+                                .sealer()
+                                .counter()
+                                .orElseThrow()
+                                .needsDrafts())
+                        .isFalse();
                 persist(replica, run, certify(replica, 2 * run + 1, 2 * run + 2));
             }
         }

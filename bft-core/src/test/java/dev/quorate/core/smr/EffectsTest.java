@@ -13,7 +13,7 @@ class EffectsTest {
         Effects effects = new Effects();
         Effect.Persist first = new Effect.Persist(new SequenceNumber(1), Bytes.EMPTY);
         Effect.Persist other = new Effect.Persist(new SequenceNumber(2), Bytes.EMPTY);
-        Effect noRecord = new Effect.ReportKept(1);
+        Effect noRecord = new Effect.RenewUsig(1);
         List.of(noRecord, other, noRecord).forEach(effects::add);
 
         effects.persistFirst(first);

@@ -38,6 +38,7 @@ final class SimulatedCounter implements Usig {
     private long last;
     private boolean wasOpened;
     private boolean wasAhead;
+    private boolean mayBlock;
 
     SimulatedCounter(int replica, Certifier certifier, UsigDurability durability, long last) {
         this.replica = replica;
@@ -115,6 +116,16 @@ final class SimulatedCounter implements Usig {
     @Override
     public UsigDurability durability() {
         return durability;
+    }
+
+    /** Before the run begins: its replica has to wait for each UI, as for that of a device. */
+    void block() {
+        mayBlock = true;
+    }
+
+    @Override
+    public boolean mayBlock() {
+        return mayBlock;
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -50,6 +51,8 @@ public final class SimulatedUsigs {
     private final Map<ReplicaId, Long> entered = new TreeMap<>();
 
     private long lastWithCounters = -1;
+
+    private final Map<ReplicaId, Long> uiNanos = new TreeMap<>();
 
     /** The counters of {@code n} replicas, each of a kind that is drawn. */
     public SimulatedUsigs(int n, Randomness random) {
@@ -174,6 +177,21 @@ public final class SimulatedUsigs {
     public void share(ReplicaId replica) {
         set(replica, UsigDurability.DURABLE);
         maxUnconfirmed.set(replica.value(), Integer.MAX_VALUE);
+    }
+
+    /** Before the run begins, and after its kind is chosen: that replica's counter is a device that may be slow. */
+    public void block(ReplicaId replica) {
+        usigs.get(replica.value()).block();
+    }
+
+    /** From now on, that machine's counter takes about so long for a UI, if it {@linkplain #block may be slow}. */
+    public void setUiMillis(ReplicaId machine, long millis) {
+        uiNanos.put(machine, TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    /** How long that machine's counter takes for a UI, on average. */
+    public long uiNanos(ReplicaId machine) {
+        return of(machine).mayBlock() ? uiNanos.getOrDefault(machine, 0L) : 0;
     }
 
     /** A replica that has forgotten what it said begins a new epoch, {@code least} or a higher one. */

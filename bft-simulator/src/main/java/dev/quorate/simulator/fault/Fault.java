@@ -83,7 +83,10 @@ public record Fault(
         WRONG_PREDICTIONS("wrong predictions"),
 
         /** The engines of the replicas' maps lose or change records, which counts among the {@code f}. */
-        DAMAGED_MAP("damaged map");
+        DAMAGED_MAP("damaged map"),
+
+        /** The replicas' USIGs take about {@code strength} milliseconds for each UI. */
+        SLOW_USIG("slow USIG");
 
         private final String words;
 
@@ -122,7 +125,8 @@ public record Fault(
                         HUNG_SERVICE,
                         DIVERGENCE,
                         WRONG_PREDICTIONS,
-                        DAMAGED_MAP -> false;
+                        DAMAGED_MAP,
+                        SLOW_USIG -> false;
             };
         }
 
@@ -137,7 +141,8 @@ public record Fault(
                         HUNG_SERVICE,
                         DIVERGENCE,
                         WRONG_PREDICTIONS,
-                        DAMAGED_MAP -> true;
+                        DAMAGED_MAP,
+                        SLOW_USIG -> true;
                 default -> false;
             };
         }

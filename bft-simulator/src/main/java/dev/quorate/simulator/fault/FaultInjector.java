@@ -171,6 +171,7 @@ public final class FaultInjector {
                 noticeLater(fault);
             }
             case HUNG_SERVICE -> replicas(fault, SimReplica::hangService);
+            case SLOW_USIG -> replicas(fault, replica -> world.usigs().setUiMillis(replica.id(), fault.strength()));
             case DIVERGENCE ->
                 replicas(fault, replica -> replica.health().corrupt(CORRUPTIONS.get(fault.strength() - 1)));
             case WRONG_PREDICTIONS -> setOutlook(fault, WRONG_OUTLOOKS.get(fault.strength() - 1));
@@ -230,6 +231,7 @@ public final class FaultInjector {
             case POWER_FAILURE -> replicas(fault, replica -> powerOn(replica, fault.strength()));
             case CORRUPT_DISK -> replicas(fault, replica -> restart(replica, true));
             case HUNG_SERVICE -> replicas(fault, SimReplica::resumeService);
+            case SLOW_USIG -> replicas(fault, replica -> world.usigs().setUiMillis(replica.id(), 0));
             case DIVERGENCE, DAMAGED_MAP -> {} // The replica has to repair itself.
             case WRONG_PREDICTIONS -> setOutlook(fault, ErraticPredictor.Outlook.RIGHT);
             case CRASH_WITHOUT_DISK -> replicas(fault, replica -> restart(replica, false));

@@ -3,6 +3,7 @@ package dev.quorate.simulator.fault;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.wire.Peer;
@@ -17,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Makes a plan of the {@link Swarm} harsher: unusual limits, a network that stays slow, links that stay broken, services
- * that diverge, hang or predict, and {@linkplain TriggeredFaults faults at protocol events}. Each has its own stream, and
+ * that diverge, hang or predict, slow USIGs, and {@linkplain TriggeredFaults faults at protocol events}. Each has its own stream, and
  * is in some runs only.
  */
 public final class Hardships {
@@ -57,6 +58,7 @@ public final class Hardships {
         hungServices();
         brokenLinks();
         faults.addAll(TriggeredFaults.draw(seed, mild, faults));
+        slowUsigs();
         LinkConditions healed = healed();
         return mild.with(limits(service, healed), healed, clients(), service, faulty, faults);
     }
@@ -170,6 +172,20 @@ public final class Hardships {
         Randomness random = seed.stream("swarm: hung services");
         for (int times = random.chance(0.1) ? random.between(1, 2) : 0; times > 0; times--) {
             add(Fault.Kind.HUNG_SERVICE, some(random), duration(random), 0, random);
+        }
+    }
+
+    /** Devices as slow as a chip while the faults last. Some are also a little slow from the start, and for ever. */
+    private void slowUsigs() {
+        Randomness random = seed.stream("swarm: slow USIGs");
+        if (mild.protocol() != Protocol.MINBFT || random.chance(0.7)) {
+            return;
+        }
+        List<Peer> slow = random.chance(0.6) ? replicas : some(random);
+        if (random.chance(0.5)) {
+            faults.add(new Fault(faults.size(), Fault.Kind.SLOW_USIG, 0, Fault.FOR_EVER, slow, random.between(1, 20)));
+        } else {
+            add(Fault.Kind.SLOW_USIG, slow, duration(random), (int) random.skewed(5, 600), random);
         }
     }
 

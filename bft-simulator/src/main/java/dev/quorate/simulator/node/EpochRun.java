@@ -23,6 +23,8 @@ import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.situation.Situation;
+import dev.quorate.usig.UniqueIdentifier;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -209,8 +211,8 @@ final class EpochRun {
                 outbox.send(end.handover(), List.of(new Peer.OfClient(client.id())));
             }
             process.nextEpoch(end);
-        } else if (effect instanceof Effect.ReportKept asked) {
-            handle(new Event.Kept(asked.ticket()));
+        } else if (effect instanceof Effect.Certify wanted) {
+            certify(wanted);
         } else if (effect instanceof Effect.RenewUsig renew) {
             process.disk().succeeds(() -> handle(process.lifecycle().renew(renew)));
         } else if (effect instanceof Effect.Halt halt) {
@@ -222,6 +224,27 @@ final class EpochRun {
             replica.discarded(records.size());
         } else {
             throw new IllegalStateException("the simulator does not know what to do with " + effect);
+        }
+    }
+
+    /** The counter moves at some moment of a slow USIG's time, so a crash may come before or after that. */
+    private void certify(Effect.Certify wanted) {
+        long usual = world.usigs().uiNanos(replica.id());
+        long nanos = usual == 0 ? 0 : random.between(usual / 2, usual * 3 / 2);
+        long untilCounted = nanos == 0 ? 0 : random.between(0, nanos);
+        after(
+                untilCounted,
+                () -> process.disk().succeeds(() -> {
+                    UniqueIdentifier ui = process.lifecycle().certify(wanted);
+                    after(nanos - untilCounted, () -> handle(new Event.Certified(ui, Duration.ofNanos(nanos))));
+                }));
+    }
+
+    private void after(long nanos, Runnable step) {
+        if (nanos == 0) {
+            step.run();
+        } else {
+            world.scheduler().after(nanos, () -> ifAlive(step));
         }
     }
 

@@ -46,7 +46,7 @@ public final class BrokenStores {
     /** The same with what is said to other replicas: only clients are answered too early. */
     public static CoreFactory answeringEarly() {
         return BrokenCores.delaying(effect -> effect instanceof Effect.Persist
-                || effect instanceof Effect.ReportKept
+                || effect instanceof Effect.Certify
                 || effect instanceof Effect.Send
                 || effect instanceof Effect.Broadcast);
     }

@@ -80,7 +80,7 @@ final class DiskTimeTest implements DiskTime.Owner {
     }
 
     private static Effect effect(long number) {
-        return new Effect.ReportKept(number);
+        return new Effect.RenewUsig(number);
     }
 
     private static Effect.Persist record(long number) {

@@ -19,6 +19,8 @@ final class EffectApplier {
     interface Handler {
         void forService(Effect.ForService work);
 
+        void certify(Effect.Certify wanted);
+
         void report(Notice notice);
 
         /** An effect has led to an event for the protocol. */
@@ -108,8 +110,8 @@ final class EffectApplier {
             timers.stop(stop.timer());
         } else if (effect instanceof Effect.Report report) {
             handler.report(report.notice());
-        } else if (effect instanceof Effect.ReportKept asked) {
-            handler.happened(new Event.Kept(asked.ticket()));
+        } else if (effect instanceof Effect.Certify wanted) {
+            handler.certify(wanted);
         } else if (effect instanceof Effect.RenewUsig renewal) {
             renew(renewal);
         } else if (effect instanceof Effect.EndEpoch end) {

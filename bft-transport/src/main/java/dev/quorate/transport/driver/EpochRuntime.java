@@ -54,6 +54,7 @@ final class EpochRuntime {
             ReplicaChannels channels,
             WorkerPool workers,
             ServiceThread service,
+            UsigThread usig,
             ReplicaReports reports,
             HealthWatch health,
             BiConsumer<String, Throwable> failed,
@@ -72,6 +73,11 @@ final class EpochRuntime {
                     @Override
                     public void forService(Effect.ForService work) {
                         service.carryOut(work, results);
+                    }
+
+                    @Override
+                    public void certify(Effect.Certify wanted) {
+                        usig.certify(wanted, this::happened);
                     }
 
                     @Override

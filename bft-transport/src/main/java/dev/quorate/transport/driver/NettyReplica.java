@@ -2,6 +2,7 @@ package dev.quorate.transport.driver;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -11,11 +12,13 @@ import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaSetup;
+import dev.quorate.core.runtime.UsigMeter;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.metrics.ReplicaMetrics;
+import dev.quorate.transport.metrics.UsigMetrics;
 import dev.quorate.transport.report.ReplicaReports;
 import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
@@ -38,6 +41,7 @@ public final class NettyReplica implements ControlledReplica {
     private static final Logger LOG = LoggerFactory.getLogger(NettyReplica.class);
     private static final long STOP_TIMEOUT_MILLIS = 5000;
     private static final long CHECKPOINT_TIMEOUT_MILLIS = 10_000;
+    private static final long LONGEST_FOR_UIS_MILLIS = 60_000;
     private static final Duration HEALTH_LOG_PERIOD = Duration.ofSeconds(1);
 
     private final ReplicaLifecycle lifecycle;
@@ -46,6 +50,7 @@ public final class NettyReplica implements ControlledReplica {
     private final ReplicaChannels channels;
     private final WorkerPool workers;
     private final ServiceThread service;
+    private final UsigThread usig;
     private final HealthWatch health;
     private final Thread thread;
 
@@ -74,6 +79,7 @@ public final class NettyReplica implements ControlledReplica {
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors());
         service = new ServiceThread(
                 name + "-service", core.service(), lifecycle::keep, cause -> fail("the service cannot go on", cause));
+        usig = new UsigThread(name + "-usig", lifecycle, this::onUsigFailed);
         health = new HealthWatch(
                 lifecycle.current().membership().config(),
                 SupportedVersions.of(setup.service()),
@@ -109,6 +115,7 @@ public final class NettyReplica implements ControlledReplica {
                 channels,
                 workers,
                 service,
+                usig,
                 reports,
                 health,
                 this::fail,
@@ -198,6 +205,18 @@ public final class NettyReplica implements ControlledReplica {
         stop();
     }
 
+    private void onUsigFailed(Throwable cause) {
+        if (stopping) {
+            LOG.info("{} stops without its last UI, which its next start will find: {}", id(), cause.toString());
+        } else if (cause instanceof IOException) {
+            LOG.error("{} stops, because its USIG has failed: {}", id(), cause.getMessage());
+            failure.complete(cause);
+            stop();
+        } else {
+            fail("its USIG has failed", cause);
+        }
+    }
+
     private void stop() {
         stopping = true;
         epoch.stop();
@@ -244,7 +263,8 @@ public final class NettyReplica implements ControlledReplica {
 
     /** What has been counted since the replica started. */
     public ReplicaMetrics metrics() {
-        return reports.metrics();
+        UsigMeter meter = lifecycle.usigMeter();
+        return reports.metrics(new UsigMetrics(meter.uis(), usig.busyTime(), meter.writes()));
     }
 
     @Override
@@ -292,7 +312,10 @@ public final class NettyReplica implements ControlledReplica {
             return;
         }
         try {
-            epoch.prepareToStop(CHECKPOINT_TIMEOUT_MILLIS);
+            // Each position up to the checkpoint takes a UI.
+            long positions = cluster().limits().get(Limit.CHECKPOINT_INTERVAL);
+            long forUis = Math.min(positions * usig.lastUiTime().toMillis(), LONGEST_FOR_UIS_MILLIS);
+            epoch.prepareToStop(CHECKPOINT_TIMEOUT_MILLIS + forUis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -325,17 +348,20 @@ public final class NettyReplica implements ControlledReplica {
         boolean replicaEnded = joinReplicaThread();
         service.stop();
         boolean serviceEnded = service.join(STOP_TIMEOUT_MILLIS);
-        if (service.leaveStore(STOP_TIMEOUT_MILLIS) && replicaEnded) {
+        boolean usigEnded = usig.close(STOP_TIMEOUT_MILLIS);
+        if (service.leaveStore(STOP_TIMEOUT_MILLIS) && replicaEnded && usigEnded) {
             // Otherwise a thread still uses the store or the USIG, and they stay locked as long as this process runs.
             lifecycle.close();
         }
         disconnect();
         workers.close(STOP_TIMEOUT_MILLIS);
         ReplicaId id = lifecycle.membership().self();
-        if (channels.close() && replicaEnded && serviceEnded) {
+        if (channels.close() && replicaEnded && serviceEnded && usigEnded) {
             LOG.info("{} has been closed", id);
         } else {
-            LOG.warn("{} has been closed, but one of its threads does not end: see whether its service hangs", id);
+            LOG.warn(
+                    "{} has been closed, but one of its threads does not end: see whether its service or its USIG hangs",
+                    id);
         }
     }
 

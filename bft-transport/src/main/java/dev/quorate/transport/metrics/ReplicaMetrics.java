@@ -22,6 +22,7 @@ import java.util.Map;
  * @param checkpointStalls how often it had used up its window, and no checkpoint became stable for a while
  * @param listenerCallsLeftOut because the listener was too slow
  * @param signaturesVerified for the first time: what has been seen before costs nothing
+ * @param usig what its trusted counter has done
  */
 public record ReplicaMetrics(
         Map<RejectionReason, Long> rejections,
@@ -37,8 +38,43 @@ public record ReplicaMetrics(
         long equivocations,
         long checkpointStalls,
         long listenerCallsLeftOut,
-        long signaturesVerified) {
+        long signaturesVerified,
+        UsigMetrics usig) {
     public ReplicaMetrics {
         rejections = Collections.unmodifiableMap(new EnumMap<>(rejections));
+    }
+
+    /** Of a replica without a USIG. */
+    public ReplicaMetrics(
+            Map<RejectionReason, Long> rejections,
+            long framesReceived,
+            long bytesReceived,
+            long framesSent,
+            long bytesSent,
+            long framesDropped,
+            long framesWithoutChannel,
+            long connections,
+            long batchesCommitted,
+            long requestsExecuted,
+            long equivocations,
+            long checkpointStalls,
+            long listenerCallsLeftOut,
+            long signaturesVerified) {
+        this(
+                rejections,
+                framesReceived,
+                bytesReceived,
+                framesSent,
+                bytesSent,
+                framesDropped,
+                framesWithoutChannel,
+                connections,
+                batchesCommitted,
+                requestsExecuted,
+                equivocations,
+                checkpointStalls,
+                listenerCallsLeftOut,
+                signaturesVerified,
+                UsigMetrics.NONE);
     }
 }

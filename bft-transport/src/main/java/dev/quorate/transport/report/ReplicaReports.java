@@ -10,6 +10,7 @@ import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.transport.channel.Rejections;
 import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.metrics.ReplicaMetrics;
+import dev.quorate.transport.metrics.UsigMetrics;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -89,7 +90,7 @@ public final class ReplicaReports {
         return notices.fetchingState();
     }
 
-    public synchronized ReplicaMetrics metrics() {
+    public synchronized ReplicaMetrics metrics(UsigMetrics usig) {
         return new ReplicaMetrics(
                 rejections.counts(),
                 traffic.framesReceived(),
@@ -104,7 +105,8 @@ public final class ReplicaReports {
                 notices.equivocations(),
                 notices.checkpointStalls(),
                 listener.map(ListenerThread::leftOut).orElse(0L),
-                signatures.getAsLong());
+                signatures.getAsLong(),
+                usig);
     }
 
     /** The replica has been closed: waits for the listener's last calls. */

@@ -48,6 +48,12 @@ final class SoftwareUsig implements Usig {
         return mode.durability();
     }
 
+    /** Only a counter in a file of its own waits for the disk. */
+    @Override
+    public boolean mayBlock() {
+        return durability() == UsigDurability.DURABLE;
+    }
+
     @Override
     public int maxUnconfirmed() {
         return mode.maxUnconfirmed();

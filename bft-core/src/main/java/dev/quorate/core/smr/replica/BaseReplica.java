@@ -101,8 +101,16 @@ public abstract class BaseReplica implements ReplicaProtocol {
     /** Resumes from the records of an earlier run; the stable checkpoint is known already. */
     protected abstract void replay(Event.Recovered memory);
 
-    /** All records persisted before {@code ticket} was requested are durable. */
-    protected void onKept(long ticket) {}
+    /** The USIG has made the UI that the protocol asked for. */
+    protected void onCertified(Event.Certified answer) {}
+
+    /** Whether nothing is under way that the next epoch needs. */
+    protected boolean mayLeaveEpoch() {
+        return true;
+    }
+
+    /** Called last for every event, unless the replica has left the epoch. */
+    protected void endStep() {}
 
     /** Records below a new stable checkpoint are about to be discarded: stores those still needed again. */
     protected abstract void persistAgain();
@@ -145,7 +153,12 @@ public abstract class BaseReplica implements ReplicaProtocol {
         parts.filling.beginIfWanted();
         proposer().proposeIfIdle();
         parts.orderlyStop.reportIfReady();
-        departure.leaveIfDue();
+        if (mayLeaveEpoch()) {
+            departure.leaveIfDue();
+        }
+        if (!departure.isDone()) {
+            endStep();
+        }
         return parts.effects.take();
     }
 
@@ -200,8 +213,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.fastReads.onDone(read);
         } else if (event instanceof Event.ProofMade made) {
             parts.proofSource.onMade(made);
-        } else if (event instanceof Event.Kept kept) {
-            onKept(kept.ticket());
+        } else if (event instanceof Event.Certified answer) {
+            onCertified(answer);
         } else if (event instanceof Event.UsigRenewed renewed) {
             parts.rejoins.onUsigRenewed(renewed);
         } else if (event instanceof Event.Predicted predicted) {

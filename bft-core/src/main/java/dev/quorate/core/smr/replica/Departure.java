@@ -122,9 +122,13 @@ public final class Departure {
     /** Doublings belong to the timeout that was too short. They would multiply one that administrators have just raised. */
     private Carryover carryover() {
         Carryover learned = parts.carryover();
-        return next.limits().get(Limit.VIEW_TIMEOUT) == config.limits().get(Limit.VIEW_TIMEOUT)
-                ? learned
-                : new Carryover(0, learned.paces(), learned.chunks());
+        boolean keepsTimeout =
+                next.limits().get(Limit.VIEW_TIMEOUT) == config.limits().get(Limit.VIEW_TIMEOUT);
+        return new Carryover(
+                keepsTimeout ? learned.timeoutDoublings() : 0,
+                next.usig().isPresent() ? learned.uiMillis() : 0,
+                learned.paces(),
+                learned.chunks());
     }
 
     /** The last state of the epoch is stable, and in the store of this replica. */

@@ -178,7 +178,8 @@ public final class ReplicaParts {
 
     /** What this replica takes into the next epoch. */
     Carryover carryover() {
-        return new Carryover(synchronizer.timeoutDoublings(), judge.paces(), stateTransfer.fetched());
+        return new Carryover(
+                synchronizer.timeoutDoublings(), synchronizer.uiMillis(), judge.paces(), stateTransfer.fetched());
     }
 
     void inherit(Carryover carryover) {

@@ -13,14 +13,19 @@ import java.time.Duration;
  *
  * <p>The time halves after {@value #BATCHES} batches if no request waited for more than a quarter of it meanwhile. So
  * where everything is slow it grows until it fits, and then stays.
+ *
+ * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
+ * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
  */
 final class Patience {
     private static final int MAX_DOUBLINGS = 6;
     private static final int BATCHES = 32;
+    private static final int UIS = 8;
 
     private final long timeoutMillis;
     private final long intervalMillis;
 
+    private long uiMillis;
     private int doublings;
     private boolean wasTooShort;
     /** Whether this view began only after the time had run out, and has executed nothing since. */
@@ -48,9 +53,27 @@ final class Patience {
         doublings = earlierDoublings;
     }
 
+    long uiMillis() {
+        return uiMillis;
+    }
+
+    /** From now on, one UI takes this long. */
+    void allowForUis(long millis) {
+        uiMillis = millis;
+    }
+
+    /** How long a correct primary may keep a request waiting because of the USIGs alone. */
+    long millisForUis() {
+        return UIS * uiMillis;
+    }
+
     /** How long a NEW-VIEW may take. */
     Duration timeout() {
-        return Duration.ofMillis(timeoutMillis << doublings);
+        return Duration.ofMillis(millis());
+    }
+
+    private long millis() {
+        return (timeoutMillis << doublings) + millisForUis();
     }
 
     /**
@@ -58,8 +81,7 @@ final class Patience {
      * request arrives.
      */
     long ticks() {
-        long millis = timeoutMillis << doublings;
-        return Math.max(2, (millis + intervalMillis - 1) / intervalMillis);
+        return Math.max(2, (millis() + intervalMillis - 1) / intervalMillis);
     }
 
     /** A status interval has passed, and the oldest request has waited for {@code oldestWaiting} of them. */

@@ -112,6 +112,7 @@ public final class PrimaryJudge {
         }
         RequestPool.Waits waits = pool.takeWaits();
         if (synchronizer.isActive() && blames && ticksAtEnd == 0) {
+            pace.allowForUis(synchronizer.millisForUis());
             // A primary measures itself, too: its pace is a standard for those that follow.
             pace.onTick(synchronizer.primary(), progress.requests(), waits)
                     .filter(verdict -> !isPrimary())

@@ -33,6 +33,7 @@ final class PrimaryPace {
     /** Whether the last of these is of the current view. */
     private boolean isMeasured;
 
+    private long millisForUis;
     private long ticks;
     private long requestsBefore;
     private long waitingRequests;
@@ -57,6 +58,11 @@ final class PrimaryPace {
     /** Takes over the best periods of the last epoch. */
     void inherit(List<Pace> earlier) {
         best.addAll(earlier);
+    }
+
+    /** From now on, waits of this length are due to the USIGs, and so harmless, too. */
+    void allowForUis(long millis) {
+        millisForUis = millis;
     }
 
     /** A new view: its primary begins with a clean slate. */
@@ -112,7 +118,7 @@ final class PrimaryPace {
         Pace reached = best.stream().reduce(PrimaryPace::better).orElse(period);
         record(period);
         boolean fewer = period.requests() * 100 < reached.requests() * SHARE_PERCENT;
-        boolean later = period.waitMillis() > HARMLESS_MILLIS
+        boolean later = period.waitMillis() > HARMLESS_MILLIS + millisForUis
                 && period.waitMillis() * SHARE_PERCENT > reached.waitMillis() * 100;
         slowPeriods = fewer && later ? slowPeriods + 1 : 0;
         if (slowPeriods < SLOW_PERIODS) {

@@ -110,9 +110,25 @@ public final class Synchronizer {
         return patience.doublings();
     }
 
+    /** From now on, the timeouts allow for UIs that take this long. */
+    public void allowForUis(long uiMillis) {
+        patience.allowForUis(uiMillis);
+    }
+
+    /** How long a UI takes, for the next epoch. */
+    public long uiMillis() {
+        return patience.uiMillis();
+    }
+
+    /** The part of the timeout that allows for UIs. */
+    long millisForUis() {
+        return patience.millisForUis();
+    }
+
     /** Takes over the timeout of the last epoch. */
     public void inherit(Carryover carryover) {
         patience.inherit(carryover.timeoutDoublings());
+        patience.allowForUis(Math.max(patience.uiMillis(), carryover.uiMillis()));
     }
 
     /** The replica has started in this epoch, for the first time or again. */

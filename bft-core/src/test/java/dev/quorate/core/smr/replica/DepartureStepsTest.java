@@ -62,7 +62,7 @@ class DepartureStepsTest extends TestParts {
     void aReplicaThatIsBehindStoresTheProofOnceAndLeavesWithWhatItHasLearned() {
         Verified<Handover> handover = handover(renewal);
         Carryover learned =
-                new Carryover(2, List.of(new Carryover.Pace(id(0), 5, 1)), new TreeMap<>(Map.of(ROOT, Bytes.EMPTY)));
+                new Carryover(2, 0, List.of(new Carryover.Pace(id(0), 5, 1)), new TreeMap<>(Map.of(ROOT, Bytes.EMPTY)));
         parts.inherit(learned);
         assertThat(ends()).isEmpty();
 
@@ -79,7 +79,7 @@ class DepartureStepsTest extends TestParts {
     @Test
     void aNewViewTimeoutIsNotMultipliedByTheDoublingsOfTheOldOne() {
         List<Carryover.Pace> paces = List.of(new Carryover.Pace(id(0), 5, 1));
-        parts.inherit(new Carryover(6, paces, new TreeMap<>()));
+        parts.inherit(new Carryover(6, 0, paces, new TreeMap<>()));
         String next = ClusterChange.of(keys.config())
                 .limit(Limit.VIEW_TIMEOUT, 7_000)
                 .next()
@@ -87,7 +87,7 @@ class DepartureStepsTest extends TestParts {
 
         departure.onHandover(handover(Bytes.wrap(next.getBytes(StandardCharsets.UTF_8))));
 
-        assertThat(ends().get(0).memory().carryover()).isEqualTo(new Carryover(0, paces, new TreeMap<>()));
+        assertThat(ends().get(0).memory().carryover()).isEqualTo(new Carryover(0, 0, paces, new TreeMap<>()));
     }
 
     @Test

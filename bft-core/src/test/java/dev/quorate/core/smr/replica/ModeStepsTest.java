@@ -93,7 +93,7 @@ class ModeStepsTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"0, true", "1, false"})
     void p6OnlyABackupSuspectsAPrimaryThatIsMuchSlowerThanTheLast(long view, boolean suspects) {
-        parts.inherit(new Carryover(0, List.of(new Carryover.Pace(id(3), 100, 1)), new TreeMap<>()));
+        parts.inherit(new Carryover(0, 0, List.of(new Carryover.Pace(id(3), 100, 1)), new TreeMap<>()));
         parts.synchronizer.resume(new View(view), true);
         for (int number = 1; number <= 2; number++) {
             assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
@@ -109,7 +109,7 @@ class ModeStepsTest extends TestParts {
     @Test
     void executedBatchesShortenTheTimeoutAgain() {
         use(4, Limits.defaults());
-        parts.inherit(new Carryover(1, List.of(), new TreeMap<>()));
+        parts.inherit(new Carryover(1, 0, List.of(), new TreeMap<>()));
 
         for (int at = 1; at <= 32; at++) {
             schedule(Batches.nullBatch());

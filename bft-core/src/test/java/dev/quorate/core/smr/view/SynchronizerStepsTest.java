@@ -298,7 +298,7 @@ class SynchronizerStepsTest extends TestParts {
     @Test
     void p5AnEpochBeginsInItsFirstViewWithTheTimeoutOfTheLast() {
         use(keys.renewedAt(seq(4)), new CommonParts());
-        parts.synchronizer.inherit(new Carryover(2, List.of(), new TreeMap<>()));
+        parts.synchronizer.inherit(new Carryover(2, 0, List.of(), new TreeMap<>()));
 
         parts.synchronizer.onStarted();
 
@@ -308,7 +308,7 @@ class SynchronizerStepsTest extends TestParts {
 
     @Test
     void theTimeoutHalvesAfter32QuickBatches() {
-        synchronizer.inherit(new Carryover(2, List.of(), new TreeMap<>()));
+        synchronizer.inherit(new Carryover(2, 0, List.of(), new TreeMap<>()));
         tick(11);
         repeat(32, synchronizer::onProgress);
         tick(10);
