@@ -96,7 +96,7 @@ public final class UsigCommand implements Runnable {
                 return List.of(
                         claim.id(),
                         Enrolments.idOf(challenge.get(1)),
-                        claim.enrolment().answer(usig.context(), claim.digest(), challenge.get(1)));
+                        claim.enrolment().answer(usig.context(), claim.identity(), claim.digest(), challenge.get(1)));
             } catch (IllegalArgumentException e) {
                 throw CliException.mistake(file + ": " + e.getMessage(), e);
             }

@@ -84,7 +84,8 @@ public final class PretendDeviceProvider implements UsigProvider, UsigEnrolment 
     }
 
     @Override
-    public Bytes answer(UsigContext context, Digest binding, Bytes challenge) throws IOException {
+    public Bytes answer(UsigContext context, UsigIdentity identity, Digest binding, Bytes challenge)
+            throws IOException {
         return answer(Files.readAllBytes(keyFile(context)), binding, challenge);
     }
 

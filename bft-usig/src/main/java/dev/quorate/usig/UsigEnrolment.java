@@ -53,5 +53,5 @@ public interface UsigEnrolment {
      *
      * @param binding the owner's own, never one that came with the challenge
      */
-    Bytes answer(UsigContext context, Digest binding, Bytes challenge) throws IOException;
+    Bytes answer(UsigContext context, UsigIdentity identity, Digest binding, Bytes challenge) throws IOException;
 }
