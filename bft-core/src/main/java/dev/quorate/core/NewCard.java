@@ -12,10 +12,12 @@ import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigEnrolment;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
+import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
@@ -92,10 +94,38 @@ public final class NewCard {
     }
 
     private static Card.Usig makeUsig(UsigProvider provider, UsigContext context) throws IOException {
-        UsigIdentity made = provider.init(context, 0);
-        Optional<UsigEnrolment> enrolment = provider.enrolment();
-        Bytes evidence = enrolment.isPresent() ? enrolment.get().evidence(context) : Bytes.EMPTY;
-        return new Card.Usig(made, context.settings(), evidence);
+        try {
+            UsigIdentity made = provider.init(context, 0);
+            Optional<UsigEnrolment> enrolment = provider.enrolment();
+            Bytes evidence = enrolment.isPresent() ? enrolment.get().evidence(context) : Bytes.EMPTY;
+            return new Card.Usig(made, context.settings(), evidence);
+        } catch (IOException | RuntimeException e) {
+            try {
+                discardUsig(provider, context);
+            } catch (IOException | RuntimeException alsoFailed) {
+                e.addSuppressed(alsoFailed);
+            }
+            throw e;
+        }
+    }
+
+    /** Frees the device, and leaves the folder empty for the next attempt. */
+    private static void discardUsig(UsigProvider provider, UsigContext context) throws IOException {
+        if (!PrivateFiles.exists(context.directory())) {
+            return;
+        }
+        try {
+            provider.remove(context);
+        } catch (UsigStateException e) {
+            if (e.reason() != UsigStateException.Reason.NOT_INITIALISED) {
+                throw e;
+            }
+        }
+        try (Stream<Path> files = Files.walk(context.directory())) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
     }
 
     /** The replica has a trusted counter that another program made, and that was never used. */

@@ -62,7 +62,10 @@ public final class PretendDeviceProvider implements UsigProvider, UsigEnrolment 
     }
 
     @Override
-    public Bytes evidence(UsigContext context) {
+    public Bytes evidence(UsigContext context) throws IOException {
+        if (context.settings().containsKey("broken")) {
+            throw new IOException("the device is broken");
+        }
         return unique();
     }
 

@@ -196,6 +196,14 @@ class UsigCommandTest {
     }
 
     @Test
+    void aCardCanBeMadeAgainAfterItsDeviceHasFailed() {
+        String card = "card ./gamma gamma 10.0.0.3:1" + MINBFT;
+        assertThat(type(2, card + " --usig-setting broken=yes")).contains("the device is broken");
+
+        type(0, card);
+    }
+
+    @Test
     void initDoesNotPutAllUsigsIntoOneDevice() {
         assertThat(type(2, "init ./all" + MINBFT)).contains("on its own machine", "card" + MINBFT);
         assertThat(file("all")).doesNotExist();
