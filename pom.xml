@@ -30,6 +30,7 @@
     <module>bft-usig</module>
     <module>bft-usig-testkit</module>
     <module>bft-usig-isolated</module>
+    <module>bft-usig-tpm</module>
     <module>bft-core</module>
     <module>bft-state-rocksdb</module>
     <module>bft-junit</module>
@@ -128,6 +129,11 @@
       <dependency>
         <groupId>dev.quorate</groupId>
         <artifactId>bft-usig-isolated</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
+        <artifactId>bft-usig-tpm</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

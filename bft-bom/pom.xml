@@ -88,6 +88,11 @@
       </dependency>
       <dependency>
         <groupId>dev.quorate</groupId>
+        <artifactId>bft-usig-tpm</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
         <artifactId>bft-state-rocksdb</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -61,6 +61,11 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>bft-usig-tpm</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>bft-test-support</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,0 +1,225 @@
+package dev.quorate.usig.tpm;
+
+import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.DirectoryLock;
+import dev.quorate.usig.IssuedUi;
+import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.UniqueIdentifier;
+import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigDurability;
+import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigStateException;
+import dev.quorate.usig.UsigStateException.Reason;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * An open USIG. It connects to the TPM for each identifier, and holds nothing there in between.
+ *
+ * <p>An identifier is synced to the journal before it is returned. So after a crash the TPM is at most one ahead of the journal.
+ * Its frozen slot then holds the message, and opening certifies that again.
+ */
+final class TpmUsig implements Usig {
+    static final String NEW_EPOCH = "The replica needs a new epoch: let it rejoin, as docs/guides/tpm.md describes";
+
+    private final Tpms tpms;
+    private final Path directory;
+    private final Path device;
+    private final State state;
+    private final Duration interval;
+    private final DirectoryLock lock;
+    private final Certifier certifier;
+
+    private volatile Journal journal;
+    private long nextStart = System.nanoTime();
+    private boolean isStopped;
+
+    private TpmUsig(Tpms tpms, Path directory, State state, Duration interval, DirectoryLock lock) throws IOException {
+        this.tpms = tpms;
+        this.directory = directory;
+        this.state = state;
+        this.interval = interval;
+        this.lock = lock;
+        device = DeviceFile.read(directory);
+        certifier = new Certifier(state.identity(), state.keyHandle());
+        journal = Journal.read(directory, state.identity());
+    }
+
+    /** Checks the TPM against the directory and the replica's log. On success, the USIG owns the lock. */
+    static TpmUsig open(Tpms tpms, Path directory, Settings settings, DirectoryLock lock, Optional<KnownCounter> known)
+            throws IOException {
+        State state = State.require(directory);
+        if (state.layout().mode() != settings.mode()) {
+            String made = state.layout().mode().setting();
+            throw new UsigStateException(
+                    Reason.MISMATCH,
+                    "the USIG in " + directory + " was made with the counter '" + made + "'. Set counter: \"" + made
+                            + "\" in usigSettings, or make a new USIG");
+        }
+        TpmUsig usig = new TpmUsig(tpms, directory, state, settings.interval(), lock);
+        try (Tpm tpm = tpms.connect(usig.device)) {
+            usig.requireObjects(tpm);
+            usig.certifier.rehearse(tpm);
+            usig.catchUp(tpm);
+        }
+        if (known.isPresent()) {
+            usig.requireReached(known.get());
+        }
+        return usig;
+    }
+
+    private void requireObjects(Tpm tpm) throws IOException {
+        Installer installer = new Installer(tpm, directory);
+        if (!installer.hasKey(state)) {
+            // A new epoch would not help: the other replicas accept no new key from this one.
+            throw new UsigStateException(
+                    Reason.MISMATCH,
+                    "the TPM at " + device + " does not have the key of the USIG in " + directory + ". If this is the"
+                            + " wrong TPM, correct " + directory.resolve(DeviceFile.NAME)
+                            + ". If it was cleared or exchanged,"
+                            + " replace the replica with a new card: see docs/guides/tpm.md");
+        }
+        if (!installer.hasIndices(state.layout())) {
+            throw lost(Reason.CORRUPT, "one of its NV indices was deleted");
+        }
+    }
+
+    private void catchUp(Tpm tpm) throws IOException {
+        long ahead = Commands.nvReadCounter(tpm, state.layout().counter())
+                - state.identity().value(journal.last());
+        if (ahead == 0) {
+            return;
+        }
+        long counter = journal.last() + 1;
+        Optional<Digest> message = ahead == 1 ? certifier.frozenMessage(tpm, counter) : Optional.empty();
+        if (message.isPresent()) {
+            append(certifier.certify(tpm, counter, message.get()));
+        } else if (ahead < 0) {
+            throw lost(
+                    Reason.ROLLED_BACK, "the TPM is " + -ahead + " behind the journal, as after restoring a snapshot");
+        } else {
+            String cause =
+                    state.layout().mode() == Mode.ORDERLY ? "a power failure" : "restoring the directory from a backup";
+            throw lost(Reason.ROLLED_BACK, "the TPM is " + ahead + " ahead of the journal, as after " + cause);
+        }
+    }
+
+    private void requireReached(KnownCounter known) throws UsigStateException {
+        long epoch = state.identity().epoch();
+        if (known.epoch() > epoch || (known.epoch() == epoch && known.counter() > journal.last())) {
+            throw lost(
+                    Reason.ROLLED_BACK,
+                    "it is at counter " + journal.last() + " of epoch " + epoch
+                            + ", but the replica's log knows counter " + known.counter() + " of epoch "
+                            + known.epoch());
+        }
+    }
+
+    private UsigStateException lost(Reason reason, String why) {
+        return new UsigStateException(reason, "the USIG in " + directory + " cannot go on: " + why + ". " + NEW_EPOCH);
+    }
+
+    @Override
+    public synchronized UniqueIdentifier createUi(Digest message) throws IOException {
+        awaitTurn();
+        if (isStopped) {
+            throw new IOException("the USIG in " + directory + " is closed or has failed. Open it again");
+        }
+        if (journal.unconfirmed().size() >= maxUnconfirmed()) {
+            throw new IllegalStateException(maxUnconfirmed() + " identifiers are unconfirmed");
+        }
+        isStopped = true; // Until this call succeeds.
+        nextStart = System.nanoTime() + interval.toNanos();
+        long counter = journal.last() + 1;
+        IssuedUi issued;
+        try (Tpm tpm = tpms.connect(device)) {
+            certifier.advance(tpm, counter, message);
+            issued = certifier.certify(tpm, counter, message);
+        }
+        append(issued);
+        isStopped = false;
+        return issued.ui();
+    }
+
+    /** Waits for the rate limit. Closing ends the wait. */
+    private void awaitTurn() throws InterruptedIOException {
+        try {
+            long left;
+            while (!isStopped && (left = nextStart - System.nanoTime()) > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException e) {
+            isStopped = true;
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for maxUisPerSecond");
+        }
+    }
+
+    private synchronized void append(IssuedUi issued) throws IOException {
+        Journal longer = journal.with(issued);
+        longer.write(directory, state.identity());
+        journal = longer;
+    }
+
+    @Override
+    public List<IssuedUi> certificatesAfter(long counter) {
+        return journal.after(counter).unconfirmed();
+    }
+
+    /** The confirmation reaches the disk with the next identifier. */
+    @Override
+    public synchronized void confirm(long counter) {
+        journal = journal.after(Math.max(counter, journal.confirmed()));
+    }
+
+    @Override
+    public UsigIdentity identity() {
+        return state.identity().encode();
+    }
+
+    @Override
+    public UsigDurability durability() {
+        return UsigDurability.DURABLE;
+    }
+
+    @Override
+    public long lastCounter() {
+        return journal.last();
+    }
+
+    @Override
+    public long lastConfirmed() {
+        return journal.confirmed();
+    }
+
+    @Override
+    public int maxUnconfirmed() {
+        return Journal.MAX_UNCONFIRMED;
+    }
+
+    @Override
+    public Duration expectedUiTime() {
+        return interval;
+    }
+
+    /** An estimate from how far the counter has moved since it was defined, over all epochs. */
+    @Override
+    public OptionalLong writes() {
+        return OptionalLong.of(state.layout()
+                .mode()
+                .writes(Math.max(0, state.identity().value(journal.last()) - state.firstValue())));
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        isStopped = true;
+        notifyAll();
+        lock.close();
+    }
+}
