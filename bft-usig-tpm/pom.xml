@@ -37,5 +37,11 @@
       <artifactId>bft-test-support</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Tests make a maker's certificates. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -5,6 +5,7 @@ import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigEnrolment;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigStateException;
@@ -125,6 +126,11 @@ public final class TpmUsigProvider implements UsigProvider {
         } catch (IllegalArgumentException e) {
             return false;
         }
+    }
+
+    @Override
+    public Optional<UsigEnrolment> enrolment() {
+        return Optional.of(new TpmEnrolment(tpms));
     }
 
     @Override
