@@ -41,6 +41,11 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>bft-usig-tpm</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>bft-state-rocksdb</artifactId>
       <scope>runtime</scope>
     </dependency>

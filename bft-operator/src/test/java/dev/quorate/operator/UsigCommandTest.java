@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Address;
 import dev.quorate.core.Card;
 import dev.quorate.core.NewCard;
+import dev.quorate.core.Protocol;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.junit.TestCluster;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,15 +140,27 @@ class UsigCommandTest {
     }
 
     @Test
-    void aReplicaOfARunningClusterIsEnrolledByItsEvidenceFile() {
-        type(0, "init ./pbft");
-        assertThat(type(0, "keys usig ./pbft 2 --usig pretend")).contains("replica-2.evidence");
+    void aChangeToMinBftTakesUsigsThatWereMadeOnTheirMachines() throws IOException {
+        try (TestCluster cluster =
+                TestCluster.of(Nothing::new).protocol(Protocol.PBFT).clients(1).open()) {
+            Path dir = cluster.folder().path();
+            Files.createSymbolicLink(file("dir"), dir);
+            StringBuilder change = new StringBuilder("protocol ./dir minbft --usig pretend --dry-run");
+            assertThat(type(2, change.toString())).contains("on its own machine", "keys usig DIR N --usig pretend");
+            for (int number = 0; number < 4; number++) {
+                Path home = Files.createDirectory(file("home-" + number));
+                Files.copy(dir.resolve("cluster.yaml"), home.resolve("cluster.yaml"));
+                String printed = type(0, "keys usig ./home-" + number + " " + number + " --usig pretend");
+                change.append(
+                        " --identity " + number + "=" + printed.lines().toList().get(1));
+            }
+            type(0, "usig challenge ./dir ./home-2/replica-2.evidence " + ROOTS);
+            type(0, "usig answer ./home-2 ./dir/to-replica-2.challenge");
+            type(0, "usig check ./dir ./home-2/to-replica-2.answer");
 
-        type(0, "usig challenge ./alpha ./pbft/replica-2.evidence " + ROOTS);
-        type(0, "usig answer ./pbft ./alpha/alpha-to-replica-2.challenge");
-
-        assertThat(type(0, "usig check ./alpha ./pbft/alpha-to-replica-2.answer"))
-                .contains("Verified", "replica-2");
+            assertThat(type(0, change.toString()))
+                    .contains("replica 1 is NOT verified", "replica 2 (replica-2) is verified");
+        }
     }
 
     @Test

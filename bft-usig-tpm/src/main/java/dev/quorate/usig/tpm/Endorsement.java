@@ -15,7 +15,7 @@ record Endorsement(Tpm tpm) {
     static final int FIRST_CHAIN_INDEX = 0x01C00100;
 
     private static final int CHAIN_INDICES = 256;
-    /** The least that the TCG's profile for PCs lets one TPM2_NV_Read return. */
+    /** A TPM limits how much one TPM2_NV_Read returns, often to less than a certificate. */
     private static final int CHUNK_BYTES = 512;
 
     private static final Command ACTIVATE_CREDENTIAL = new Command("ActivateCredential", 0x147, false);

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -85,18 +86,29 @@ final class Cli {
 
     /** Starts a command as a process, with its standard error among its output. */
     static Process start(String... args) throws IOException {
+        return start(Map.of(), args);
+    }
+
+    private static Process start(Map<String, String> environment, String... args) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ReplicaProcess.QUICK_START);
         command.add("-Xlog:disable"); // Java's own warnings would be among what the tests read.
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         command.addAll(patient(args));
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        return builder.start();
     }
 
     /** Runs a command as a process to its end. */
     static Ended runProcess(String... args) throws IOException, InterruptedException {
-        Process process = start(args);
+        return runProcess(Map.of(), args);
+    }
+
+    /** The same with more environment variables. */
+    static Ended runProcess(Map<String, String> environment, String... args) throws IOException, InterruptedException {
+        Process process = start(environment, args);
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Ended(process.waitFor(), out, "");
     }

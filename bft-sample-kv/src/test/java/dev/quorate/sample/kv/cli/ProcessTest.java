@@ -8,11 +8,13 @@ import dev.quorate.junit.Ports;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.testing.Swtpm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How processes begin and end. */
 class ProcessTest {
@@ -87,6 +90,48 @@ class ProcessTest {
         assertThat(exitCode(demo)).isNotZero();
         eventually().until(() -> pids(out).stream().noneMatch(ProcessTest::isAlive));
         LocalCluster.delete(temporaryFolder(out));
+    }
+
+    @Test
+    @Tag("long")
+    void theDemoRunsOnSoftwareTpms() throws Exception {
+        Swtpm.start(folder).close(); // Skips the test without swtpm.
+        Cli.Ended demo = Cli.runProcess("demo", "--protocol", "minbft", "--usig", "tpm");
+        assertThat(demo.out()).contains("a software TPM (swtpm) for each", "Done after");
+        assertThat(demo.exitCode()).isZero();
+        assertNothingLeft(demo.out(), 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void softwareTpmsDoNotOutliveTheDemo(boolean isKilled) throws Exception {
+        Swtpm.start(folder).close(); // Skips the test without swtpm.
+        Process demo = Cli.start("demo", "--protocol", "minbft", "--usig", "tpm");
+        String out = readUntil(demo.inputReader(), line -> line.contains("configuration are in"));
+        List<ProcessHandle> tpms = demo.children()
+                .filter(child -> child.info().command().orElse("").endsWith("swtpm"))
+                .toList();
+        assertThat(tpms).hasSize(3);
+        if (isKilled) {
+            demo.destroyForcibly();
+        } else {
+            demo.destroy();
+        }
+        assertThat(exitCode(demo)).isNotZero();
+        eventually().until(() -> tpms.stream().noneMatch(ProcessHandle::isAlive));
+        if (isKilled) {
+            LocalCluster.delete(temporaryFolder(out));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theDemoSaysHowToInstallSwtpm() throws Exception {
+        Cli.Ended demo =
+                Cli.runProcess(Map.of("PATH", folder.toString()), "demo", "--protocol", "minbft", "--usig", "tpm");
+        assertThat(demo.out()).contains("apt install swtpm");
+        assertThat(demo.exitCode()).isEqualTo(2);
     }
 
     private static void assertNothingLeft(String out, int replicas) {

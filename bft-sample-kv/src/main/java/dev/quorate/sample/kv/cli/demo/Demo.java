@@ -49,7 +49,10 @@ final class Demo {
         long start = System.nanoTime();
         say("A key-value store, replicated with %s on %d replicas.", config.protocol(), config.n());
         config.usig().ifPresent(usig -> say("Each has a trusted counter (USIG) of the kind '%s'.", usig.provider()));
-        // The demo's USIGs are in the replicas' own processes: whoever takes over a replica has its counter, too.
+        if (cluster.plan().hasTpms()) {
+            say("The demo has started a software TPM (swtpm) for each, and does not use this machine's TPM.");
+        }
+        // The demo's USIGs are software of the same user: whoever takes over a replica has its counter, too.
         String faults = config.usig().isEmpty()
                 ? "crashed, disconnected, or lying"
                 : "crashed or disconnected; also lying, with a USIG out of its reach";

@@ -32,11 +32,18 @@ public final class DemoCommand implements Callable<Integer> {
             description = ProtocolName.DESCRIPTION)
     private Protocol protocol;
 
+    @Option(
+            names = "--usig",
+            paramLabel = "NAME",
+            description = "Which trusted counter the replicas of minbft have: ed25519 (default), hmac or tpm. With tpm,"
+                    + " each gets a software TPM (swtpm); this machine's TPM is never used.")
+    private String usig;
+
     @Override
     public Integer call() throws Exception {
         int replicas = ProtocolName.smallestCluster(protocol);
-        try (LocalCluster cluster =
-                LocalCluster.create("kv-demo-", protocol, replicas, 1, ReplicaProcess.QUICK_START)) {
+        LocalCluster.Plan plan = LocalCluster.Plan.of(protocol, replicas, 1, ReplicaProcess.QUICK_START);
+        try (LocalCluster cluster = LocalCluster.create("kv-demo-", plan.withUsig(usig))) {
             return run(cluster);
         }
     }

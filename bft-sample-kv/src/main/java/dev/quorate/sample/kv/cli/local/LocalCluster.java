@@ -9,6 +9,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.storage.Durability;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.StatusProbe;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -43,6 +45,20 @@ public final class LocalCluster implements AutoCloseable {
             return new Plan(others, replicas, clients, javaOptions, durability);
         }
 
+        /** With the USIG of that name; null stands for the protocol's default. */
+        public Plan withUsig(String name) {
+            Optional<UsigChoice> usig = UsigChoice.of(choices.protocol(), name, null)
+                    .map(its -> its.provider().equals(SoftwareTpms.PROVIDER)
+                            ? new UsigChoice(its.provider(), SoftwareTpms.SETTINGS)
+                            : its);
+            return with(UsigChoice.choices(choices.protocol(), usig));
+        }
+
+        /** Whether each replica gets a software TPM. */
+        public boolean hasTpms() {
+            return choices.protocol() == Protocol.MINBFT && choices.usig().equals(SoftwareTpms.PROVIDER);
+        }
+
         public Plan with(Limits others) {
             return with(choices.withLimits(others));
         }
@@ -56,23 +72,24 @@ public final class LocalCluster implements AutoCloseable {
     private static final Duration ROUND = Duration.ofMillis(500);
 
     private final KvFolder folder;
-    private final ClusterConfig config;
     private final Plan plan;
     private final Thread interrupted = new Thread(this::end, "end-local-cluster");
     /** Guarded by itself, as the thread above may come at any time. */
     private final SortedMap<ReplicaId, ReplicaProcess> replicas = new TreeMap<>();
 
+    private final SoftwareTpms tpms = new SoftwareTpms();
+
+    private volatile ClusterConfig config;
     private volatile boolean ending;
     private volatile boolean keepFolder;
     private boolean closed;
 
-    private LocalCluster(KvFolder folder, ClusterConfig config, Plan plan) {
+    private LocalCluster(KvFolder folder, Plan plan) {
         this.folder = folder;
-        this.config = config;
         this.plan = plan;
     }
 
-    /** Makes the keys and the configuration, in a folder whose name begins with {@code prefix}; starts nothing yet. */
+    /** Makes the keys and the configuration, in a folder whose name begins with {@code prefix}; starts no replica yet. */
     public static LocalCluster create(
             String prefix, Protocol protocol, int replicas, int clients, List<String> javaOptions) throws IOException {
         return create(prefix, Plan.of(protocol, replicas, clients, javaOptions));
@@ -85,11 +102,31 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The same with a given port for each replica. */
     public static LocalCluster create(String prefix, Plan plan, List<Integer> ports) throws IOException {
-        Path path = Files.createTempDirectory(prefix);
-        KvFolder folder = KvFolder.create(path, plan.choices, ports, plan.clients);
-        LocalCluster cluster = new LocalCluster(folder, folder.config(), plan);
+        LocalCluster cluster = new LocalCluster(new KvFolder(Files.createTempDirectory(prefix)), plan);
         Runtime.getRuntime().addShutdownHook(cluster.interrupted);
-        return cluster;
+        try {
+            cluster.makeFiles(ports);
+            return cluster;
+        } catch (IOException | RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private void makeFiles(List<Integer> ports) throws IOException {
+        if (plan.hasTpms()) {
+            for (int id = 0; id < ports.size(); id++) {
+                Path socket = tpms.start(folder.path().resolve("swtpm-" + id));
+                PrivateFiles.createDirectory(folder.usigDirectory(id));
+                Files.writeString(folder.usigDirectory(id).resolve("device"), socket + "\n");
+            }
+        }
+        config = KvFolder.create(folder.path(), plan.choices, ports, plan.clients)
+                .config();
+    }
+
+    public Plan plan() {
+        return plan;
     }
 
     public KvFolder folder() {
@@ -205,6 +242,7 @@ public final class LocalCluster implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        tpms.stop();
         if (!keepFolder) {
             delete(folder.path());
         }
