@@ -38,6 +38,7 @@ final class Installer {
         State planned = plan(new Layout(key, mode, free(FIRST_INDEX, Layout.INDICES)), free(FIRST_KEY, 1), epoch);
         try {
             Commands.evictControl(tpm, primary.handle(), planned.keyHandle());
+            tpm.flushContext(primary.handle());
             define(planned.layout());
             return start(planned, epoch);
         } catch (IOException e) {

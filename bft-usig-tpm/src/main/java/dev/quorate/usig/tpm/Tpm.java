@@ -79,7 +79,8 @@ final class Tpm implements Closeable {
             if (!refusal.isTemporary() || !backoff.pause()) {
                 throw refusal;
             }
-            if (refusal.lacksRoom() && command.returnsHandle()) {
+            // The commands that flush have no handles, so this does not recurse.
+            if (refusal.lacksRoom() && !handles.isEmpty()) {
                 flushLeftovers();
             }
         }
