@@ -60,8 +60,8 @@ final class Certifier {
     /** Certifies the frozen slot. This changes nothing in the TPM, so it can be repeated until the counter moves. */
     IssuedUi certify(Tpm tpm, long counter, Digest message) throws IOException {
         Backoff backoff = tpm.backoff();
-        Optional<byte[]> certificate;
-        while ((certificate = audit(tpm, identity.value(counter))).isEmpty()) {
+        Optional<byte[]> certificate = audit(tpm, identity.value(counter));
+        while (certificate.isEmpty()) {
             if (!backoff.pause()) {
                 throw new UsigStateException(
                         UsigStateException.Reason.UNREACHABLE,
@@ -69,6 +69,7 @@ final class Certifier {
                                 + TpmException.BUSY);
             }
             tpm.flushLeftovers();
+            certificate = audit(tpm, identity.value(counter));
         }
         UniqueIdentifier ui = new UniqueIdentifier(identity.epoch(), counter, Bytes.wrap(certificate.get()));
         if (!verifier.verify(message, ui)) {

@@ -2,6 +2,7 @@ package dev.quorate.usig.tpm;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -32,7 +33,7 @@ final class Credential {
     private static final int MAX_PARAMETER_BYTES = 256;
 
     /** The value from which the keys are derived, and its form for the EK. */
-    private record Seed(byte[] plain, byte[] encrypted) {}
+    private record Seed(Bytes plain, Bytes encrypted) {}
 
     private Credential() {}
 
@@ -43,14 +44,14 @@ final class Credential {
             Cipher aes = Cipher.getInstance("AES/CFB/NoPadding");
             aes.init(
                     Cipher.ENCRYPT_MODE,
-                    new SecretKeySpec(kdfA(seed.plain, "STORAGE", keyName, AES_BYTES), "AES"),
+                    new SecretKeySpec(kdfA(seed.plain.toArray(), "STORAGE", keyName, AES_BYTES), "AES"),
                     new IvParameterSpec(new byte[AES_BYTES]));
             byte[] encrypted = aes.doFinal(new Out().sized(secret).toArray());
             byte[] integrity = hmac(
-                    kdfA(seed.plain, "INTEGRITY", new byte[0], Digest.LENGTH),
+                    kdfA(seed.plain.toArray(), "INTEGRITY", new byte[0], Digest.LENGTH),
                     new Out().bytes(encrypted).bytes(keyName));
             byte[] blob = new Out().sized(integrity).bytes(encrypted).toArray();
-            return new Out().sized(blob).sized(seed.encrypted).toArray();
+            return new Out().sized(blob).sized(seed.encrypted.toArray()).toArray();
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("its endorsement key is invalid; do not accept this card", e);
         }
@@ -60,9 +61,10 @@ final class Credential {
     static boolean isWellFormed(byte[] parameters) {
         In in = new In(parameters, "the challenge");
         try {
-            return in.sized().length <= MAX_PARAMETER_BYTES
-                    && in.sized().length <= MAX_PARAMETER_BYTES
-                    && in.rest().length == 0;
+            byte[] blob = in.sized();
+            byte[] seed = in.sized();
+            in.end();
+            return Math.max(blob.length, seed.length) <= MAX_PARAMETER_BYTES;
         } catch (In.MalformedException e) {
             return false;
         }
@@ -77,7 +79,7 @@ final class Credential {
                 ek,
                 new OAEPParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, new PSource.PSpecified(IDENTITY)),
                 random);
-        return new Seed(seed, rsa.doFinal(seed));
+        return new Seed(Bytes.wrap(seed), Bytes.wrap(rsa.doFinal(seed)));
     }
 
     /** One-pass Diffie-Hellman, and KDFe for one block. */
@@ -97,7 +99,9 @@ final class Credential {
                 .bytes(IDENTITY)
                 .bytes(x)
                 .bytes(coordinate(ek.getW().getAffineX()));
-        return new Seed(seed.sha256(), new Out().sized(x).sized(y).toArray());
+        return new Seed(
+                Bytes.wrap(seed.sha256()),
+                Bytes.wrap(new Out().sized(x).sized(y).toArray()));
     }
 
     /** KDFa for at most one block. */
