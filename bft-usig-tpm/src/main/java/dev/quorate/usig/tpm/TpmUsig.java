@@ -150,9 +150,8 @@ final class TpmUsig implements Usig {
     /** Waits for the rate limit. Closing ends the wait. */
     private void awaitTurn() throws InterruptedIOException {
         try {
-            long left;
-            while (!isStopped && (left = nextStart - System.nanoTime()) > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, left);
+            while (!isStopped && nextStart - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, nextStart - System.nanoTime());
             }
         } catch (InterruptedException e) {
             isStopped = true;
