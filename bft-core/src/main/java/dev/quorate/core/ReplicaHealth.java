@@ -24,7 +24,7 @@ public enum ReplicaHealth {
     CATCHING_UP(6, "it is behind its peers"),
     /** Requests have waited for the grace period, and nothing was executed. */
     STALLED(7, "requests wait, and nothing is executed"),
-    /** The replica's thread or its service has been in one step for the grace period. */
+    /** The replica's thread, its service or its USIG has been in one step for the grace period. */
     BLOCKED(8, "its disk or its service does not respond"),
     /** It has been blocked for twelve grace periods, and the cause is on its own machine. A restart may help. */
     HUNG(9, "its disk or its service has not responded for too long"),

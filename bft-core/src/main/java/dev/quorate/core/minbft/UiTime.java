@@ -10,17 +10,16 @@ import java.util.Deque;
  */
 final class UiTime {
     private static final int SAMPLES = 3;
-    private static final Duration LONGEST = Duration.ofMinutes(10);
 
     private final long declaredMillis;
     private final Deque<Long> measuredMillis = new ArrayDeque<>();
 
     UiTime(Duration declared) {
-        declaredMillis = millisOf(declared);
+        declaredMillis = declared.toMillis();
     }
 
     void add(Duration took) {
-        measuredMillis.add(millisOf(took));
+        measuredMillis.add(took.toMillis());
         if (measuredMillis.size() > SAMPLES) {
             measuredMillis.remove();
         }
@@ -33,9 +32,5 @@ final class UiTime {
                 .findFirst()
                 .orElse(0L);
         return Math.max(declaredMillis, median);
-    }
-
-    private static long millisOf(Duration time) {
-        return time.isNegative() ? 0 : (time.compareTo(LONGEST) < 0 ? time : LONGEST).toMillis();
     }
 }

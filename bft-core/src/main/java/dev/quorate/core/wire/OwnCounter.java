@@ -13,6 +13,8 @@ import java.time.Duration;
  * belongs to the driver, and the protocol knows only the UIs that it has got from it. For one thread.
  */
 public final class OwnCounter {
+    private static final Duration LONGEST_UI_TIME = Duration.ofHours(1);
+
     private final Usig usig;
     private final boolean mayBlock;
     private final boolean isDurable;
@@ -25,7 +27,8 @@ public final class OwnCounter {
         this.usig = usig;
         mayBlock = usig.mayBlock();
         isDurable = usig.durability() == UsigDurability.DURABLE;
-        expectedUiTime = usig.expectedUiTime();
+        Duration declared = usig.expectedUiTime();
+        expectedUiTime = declared.compareTo(LONGEST_UI_TIME) < 0 ? declared : LONGEST_UI_TIME;
         firstPlace = UniqueIdentifier.firstPlace(usig.identity().epoch());
         lastSealed = usig.lastCounter();
     }

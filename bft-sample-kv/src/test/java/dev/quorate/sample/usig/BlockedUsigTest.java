@@ -3,9 +3,11 @@ package dev.quorate.sample.usig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -32,6 +34,24 @@ class BlockedUsigTest {
         cluster.start(2);
         cluster.kill(1);
         assertThat(add()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    void itsReplicaIsNotReadyUntilItAnswers() {
+        Brake brake = Brake.of(cluster.folder().usigDirectory(2));
+        brake.block();
+        try {
+            add();
+            cluster.await(
+                    "the replica to be blocked",
+                    () -> cluster.replica(2).status().health() == ReplicaHealth.BLOCKED);
+        } finally {
+            brake.release();
+        }
+        cluster.await(
+                "the replica to be ready",
+                () -> cluster.replica(2).status().health().isReady());
     }
 
     private long add() {

@@ -25,6 +25,7 @@ final class HealthWatch {
     private final SupportedVersions supported;
     private final BooleanSupplier isRunning;
     private final LongSupplier serviceBusyNanos;
+    private final LongSupplier usigOverdueNanos;
 
     /** Null while the replica recovers, which may take any time. */
     private volatile Verdict verdict;
@@ -33,16 +34,21 @@ final class HealthWatch {
     private ReplicaHealth logged = ReplicaHealth.STARTING;
     private boolean hasBeenReady;
 
-    /** @param serviceBusyNanos how long the service has been in its current step */
+    /**
+     * @param serviceBusyNanos how long the service has been in its current step
+     * @param usigOverdueNanos how long the USIG has been late with a UI
+     */
     HealthWatch(
             ClusterConfig first,
             SupportedVersions supported,
             BooleanSupplier isRunning,
-            LongSupplier serviceBusyNanos) {
+            LongSupplier serviceBusyNanos,
+            LongSupplier usigOverdueNanos) {
         this.judge = new HealthJudge(first, System.nanoTime());
         this.supported = supported;
         this.isRunning = isRunning;
         this.serviceBusyNanos = serviceBusyNanos;
+        this.usigOverdueNanos = usigOverdueNanos;
     }
 
     /** For the replica thread. */
@@ -64,7 +70,12 @@ final class HealthWatch {
         if (!isRunning.getAsBoolean()) {
             return ReplicaHealth.STOPPED;
         }
-        return last == null ? ReplicaHealth.STARTING : last.healthAt(System.nanoTime(), serviceBusyNanos.getAsLong());
+        if (last == null) {
+            return ReplicaHealth.STARTING;
+        }
+        // Without its USIG a replica cannot vote, so that counts like a thread that is blocked.
+        long blockedNanos = Math.max(System.nanoTime() - last.at(), usigOverdueNanos.getAsLong());
+        return last.healthAt(last.at() + blockedNanos, serviceBusyNanos.getAsLong());
     }
 
     /** None if the replica thread no longer hears them. */
@@ -97,9 +108,14 @@ final class HealthWatch {
     private String blockage() {
         long now = System.nanoTime();
         Verdict last = verdict;
+        long overdue = usigOverdueNanos.getAsLong();
+        if (last.isStale(last.at() + overdue)) {
+            return "its USIG has not answered for " + TimeUnit.NANOSECONDS.toSeconds(overdue)
+                    + " s. Check its device or its process, and restart the replica";
+        }
         return last.isStale(now)
                 ? "its thread has not responded for " + TimeUnit.NANOSECONDS.toSeconds(now - last.at())
-                        + " s. Check this machine's disk, and its USIG if it has one"
+                        + " s. Check this machine's disk"
                 : "its service has been in one step for " + TimeUnit.NANOSECONDS.toSeconds(serviceBusyNanos.getAsLong())
                         + " s. Check this machine's disk, and take a thread dump to see what the service waits for";
     }

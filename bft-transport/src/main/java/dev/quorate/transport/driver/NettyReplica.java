@@ -84,7 +84,8 @@ public final class NettyReplica implements ControlledReplica {
                 lifecycle.current().membership().config(),
                 SupportedVersions.of(setup.service()),
                 this::isRunning,
-                service::busyNanos);
+                service::busyNanos,
+                usig::overdueNanos);
         thread = new Thread(this::run, name);
         thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
     }

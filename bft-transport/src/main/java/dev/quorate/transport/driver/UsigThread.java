@@ -3,8 +3,10 @@ package dev.quorate.transport.driver;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.wire.OwnCounter;
 import dev.quorate.usig.UniqueIdentifier;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +23,9 @@ final class UsigThread {
     private final AtomicLong busyNanos = new AtomicLong();
     private volatile Duration lastUiTime = Duration.ZERO;
 
+    /** When the UI that is under way should be there, by what the USIG declares; empty if none is under way. */
+    private volatile OptionalLong dueNanos = OptionalLong.empty();
+
     /** @param failed stops the replica */
     UsigThread(String name, ReplicaLifecycle lifecycle, Consumer<Throwable> failed) {
         this.lifecycle = lifecycle;
@@ -35,13 +40,16 @@ final class UsigThread {
     /** @param answer gets the UI, on this thread or another one */
     void certify(Effect.Certify wanted, Consumer<Event> answer) {
         Executor executor = lifecycle.usigMayBlock() ? thread : Runnable::run;
+        OwnCounter counter = lifecycle.current().core().sealer().counter().orElseThrow();
         executor.execute(() -> {
             long began = System.nanoTime();
+            dueNanos = OptionalLong.of(began + counter.expectedUiTime().toNanos());
             try {
                 UniqueIdentifier ui = lifecycle.certify(wanted);
                 Duration took = Duration.ofNanos(System.nanoTime() - began);
                 busyNanos.addAndGet(took.toNanos());
                 lastUiTime = took;
+                dueNanos = OptionalLong.empty();
                 answer.accept(new Event.Certified(ui, took));
             } catch (Throwable e) {
                 failed.accept(e);
@@ -52,6 +60,12 @@ final class UsigThread {
     /** How long the replica has waited for its USIG in all. */
     Duration busyTime() {
         return Duration.ofNanos(busyNanos.get());
+    }
+
+    /** For how long the UI that is under way has been overdue. */
+    long overdueNanos() {
+        OptionalLong due = dueNanos;
+        return due.isPresent() ? Math.max(0, System.nanoTime() - due.getAsLong()) : 0;
     }
 
     Duration lastUiTime() {
