@@ -170,6 +170,11 @@ class EffectApplierTest {
         }
 
         @Override
+        public void certify(Effect.Certify wanted) {
+            happened.add("certify");
+        }
+
+        @Override
         public void discard(Effect.Discard discard) {
             happened.add("discard " + discard.stable().value());
         }
