@@ -278,6 +278,8 @@ class ArchitectureTest {
     static final ArchRule SHARED_PARTS_KNOW_NO_STREAMS = noClasses()
             .that()
             .resideInAPackage(CORE + ".smr..")
+            .and()
+            .doNotHaveFullyQualifiedName(SMR + ".Event$Certified") // It only carries a UI from the driver to MinBFT.
             .should()
             .dependOnClassesThat()
             .haveNameMatching(".*\\.(message\\.(Min|Stream|FetchLog|Beginning).*|Pasts|UniqueIdentifier)")
