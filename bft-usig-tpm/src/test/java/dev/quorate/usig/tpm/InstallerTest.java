@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InstallerTest extends OnSwtpm {
@@ -74,6 +75,7 @@ class InstallerTest extends OnSwtpm {
     }
 
     @Test
+    @Tag("long")
     void anInitialisationThatIsCutOffAnywhereIsRepeatedWithoutALeak() throws IOException {
         for (int steps = 0; ; steps++) {
             UsigContext context = context("usig-" + steps);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,7 @@ class TpmUsigTest extends OnSwtpm {
     }
 
     @Test
+    @Tag("long")
     void aFullJournalRefusesAndSurvivesARestart() throws IOException {
         provider.init(context("a"), 0);
         try (Usig usig = open(context("a"))) {
