@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Assumptions;
 /** A software TPM in a process of its own, behind a Unix socket. A test that makes one is skipped if swtpm is not installed. */
 public final class Swtpm implements AutoCloseable {
     private static final String STARTUP_CLEAR = "80010000000c000001440000";
+    private static final String STARTUP_STATE = "80010000000c000001440001";
     private static final String SHUTDOWN_CLEAR = "80010000000c000001450000";
     /** TPM2_Clear, with the platform's empty password. */
     private static final String CLEAR = "80020000001b000001264000000c00000009400000090000000000";
@@ -108,9 +109,24 @@ public final class Swtpm implements AutoCloseable {
 
     /** Starts the process and the TPM, unless they are running. */
     public void powerOn() throws IOException {
-        if (process != null) {
-            return;
+        if (process == null) {
+            powerOn(STARTUP_CLEAR);
         }
+    }
+
+    /** Cuts the power, and resumes as after a suspend. Returns false if the TPM refuses that, and starts it afresh. */
+    public boolean resume() throws IOException {
+        kill();
+        try {
+            powerOn(STARTUP_STATE);
+            return true;
+        } catch (IOException e) {
+            powerOn();
+            return false;
+        }
+    }
+
+    private void powerOn(String startup) throws IOException {
         process = launch(
                 program("swtpm"),
                 "socket",
@@ -127,7 +143,7 @@ public final class Swtpm implements AutoCloseable {
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(2))
                     .until(() -> !process.isAlive() || isListening());
-            send(STARTUP_CLEAR);
+            send(startup);
         } catch (IOException | RuntimeException e) {
             kill();
             throw new IOException("swtpm does not start: " + Files.readString(log()), e);

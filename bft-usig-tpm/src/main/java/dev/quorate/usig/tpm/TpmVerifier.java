@@ -6,6 +6,7 @@ import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigVerifier;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.bouncycastle.crypto.params.ECPublicKeyParameters;
 
 /**
@@ -23,16 +24,18 @@ final class TpmVerifier implements UsigVerifier {
 
     private final TpmIdentity identity;
     private final List<AuditedRead> reads;
+    private final IntFunction<byte[]> names;
     private final ECPublicKeyParameters key;
 
     TpmVerifier(TpmIdentity identity) {
-        this(identity, AuditedRead.CERTIFIED);
+        this(identity, AuditedRead.CERTIFIED, identity.layout()::name);
     }
 
-    /** Other reads are for tests which show that each one is needed. */
-    TpmVerifier(TpmIdentity identity, List<AuditedRead> reads) {
+    /** Other reads and other names of the indices are for tests which show that each one is needed. */
+    TpmVerifier(TpmIdentity identity, List<AuditedRead> reads, IntFunction<byte[]> names) {
         this.identity = identity;
         this.reads = List.copyOf(reads);
+        this.names = names;
         key = identity.layout().key().publicKey();
     }
 
@@ -92,7 +95,7 @@ final class TpmVerifier implements UsigVerifier {
     }
 
     private byte[] afterRead(byte[] digest, int index, byte[] data) {
-        byte[] name = identity.layout().name(index);
+        byte[] name = names.apply(index);
         Out request = new Out().bytes(name).bytes(name).u16(data.length).u16(0);
         return after(digest, Command.NV_READ, request, new Out().sized(data));
     }
