@@ -56,11 +56,30 @@ final class Commands {
             in.sized(); // the public area
             return Optional.of(Bytes.wrap(in.sized()));
         } catch (TpmException e) {
-            if (e.code() == TpmException.TPM_RC_HANDLE) {
-                return Optional.empty();
+            if (e.code() != TpmException.TPM_RC_HANDLE) {
+                throw e;
             }
-            throw e;
+            if (command.equals(Command.READ_PUBLIC) && !isOwnerEnabled(tpm)) {
+                throw new IOException("the TPM at " + tpm.device() + " hides its keys. " + TpmException.DISABLED, e);
+            }
+            return Optional.empty();
         }
+    }
+
+    /** While the owner hierarchy is disabled, the TPM answers as if its keys did not exist. */
+    private static boolean isOwnerEnabled(Tpm tpm) throws IOException {
+        Out query = new Out()
+                .u32(Spec.TPM_CAP_TPM_PROPERTIES)
+                .u32(Spec.TPM_PT_STARTUP_CLEAR)
+                .u32(1);
+        In in = tpm.run(Command.GET_CAPABILITY, List.of(), List.of(), query).parameters();
+        in.u8(); // moreData
+        in.expect(new Out()
+                .u32(Spec.TPM_CAP_TPM_PROPERTIES)
+                .u32(1)
+                .u32(Spec.TPM_PT_STARTUP_CLEAR)
+                .toArray());
+        return (in.u32() & Spec.TPMA_STARTUP_CLEAR_SHENABLE) != 0;
     }
 
     static void nvDefineSpace(Tpm tpm, byte[] nvPublic) throws IOException {

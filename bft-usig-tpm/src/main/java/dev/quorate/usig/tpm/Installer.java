@@ -120,12 +120,16 @@ final class Installer {
         return ownIndices(layout).equals(layout.indices());
     }
 
+    boolean hasIndex(Layout layout, int index) throws IOException {
+        return Commands.nameAt(tpm, index)
+                .filter(name -> layout.isNameOf(index, name))
+                .isPresent();
+    }
+
     private List<Integer> ownIndices(Layout layout) throws IOException {
         List<Integer> own = new ArrayList<>();
         for (int index : layout.indices()) {
-            if (Commands.nameAt(tpm, index)
-                    .filter(name -> layout.isNameOf(index, name))
-                    .isPresent()) {
+            if (hasIndex(layout, index)) {
                 own.add(index);
             }
         }

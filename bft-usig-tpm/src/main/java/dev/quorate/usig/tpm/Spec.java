@@ -31,7 +31,10 @@ final class Spec {
 
     static final int TPM_CAP_HANDLES = 0x01;
     static final int TPM_CAP_TPM_PROPERTIES = 0x06;
+    static final int TPM_PT_STARTUP_CLEAR = 0x201;
     static final int TPM_PT_HR_ACTIVE = 0x205;
+
+    static final int TPMA_STARTUP_CLEAR_SHENABLE = 1 << 1;
 
     static final int TPM_EO_BITSET = 0x000A;
     static final int TPM_EO_BITCLEAR = 0x000B;

@@ -37,6 +37,9 @@ final class TpmException extends IOException {
             "Another program keeps sessions or objects in it. Find it with 'fuser -v /dev/tpm*' and stop it,"
                     + " or restart the machine";
 
+    static final String DISABLED =
+            "Its owner or endorsement hierarchy is disabled. Enable both in the machine's firmware, and restart the machine";
+
     private final int code;
 
     /** The hierarchy is the command's first handle, or 0 if it has none. */
@@ -71,8 +74,7 @@ final class TpmException extends IOException {
     private static String advice(int code, int hierarchy) {
         return switch (code) {
             case TPM_RC_BAD_AUTH, TPM_RC_AUTH_FAIL -> passwordAdvice(hierarchy);
-            case TPM_RC_HIERARCHY ->
-                "Its owner or endorsement hierarchy is disabled. Enable both in the machine's firmware, and restart the machine";
+            case TPM_RC_HIERARCHY -> DISABLED;
             case TPM_RC_LOCKOUT ->
                 "It is locked out after wrong passwords. Wait for its recovery time, or run"
                         + " 'tpm2_dictionarylockout --clear-lockout'";

@@ -139,6 +139,11 @@ final class TpmUsig implements Usig {
         long counter = journal.last() + 1;
         IssuedUi issued;
         try (Tpm tpm = tpms.connect(device)) {
+            // After TPM2_Clear, these handles may be another USIG's. One name is enough to notice that.
+            if (!new Installer(tpm, directory)
+                    .hasIndex(state.layout(), state.layout().counter())) {
+                requireObjects(tpm);
+            }
             certifier.advance(tpm, counter, message);
             issued = certifier.certify(tpm, counter, message);
         }

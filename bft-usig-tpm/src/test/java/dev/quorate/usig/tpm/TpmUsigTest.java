@@ -35,7 +35,7 @@ class TpmUsigTest extends OnSwtpm {
         try (Usig usig = open(context("a"))) {
             assertThat(wiring.takeSent()).doesNotContainAnyElementsOf(writing);
             usig.createUi(MESSAGE);
-            assertThat(wiring.takeSent()).hasSize(12).containsOnlyOnceElementsOf(writing);
+            assertThat(wiring.takeSent()).hasSize(13).containsOnlyOnceElementsOf(writing);
             usig.confirm(1);
         }
         assertThat(wiring.takeSent()).isEmpty();
