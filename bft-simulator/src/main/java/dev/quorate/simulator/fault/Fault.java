@@ -171,6 +171,11 @@ public record Fault(
         this(index, kind, atNanos, durationNanos, group, strength, Optional.empty());
     }
 
+    /** Whether it never heals, and so counts among the {@code f}. A replica with a slow USIG is correct, and has to keep up. */
+    boolean impairsForEver() {
+        return !heals() && kind != Kind.SLOW_USIG;
+    }
+
     /** Whether it ends by itself. */
     boolean heals() {
         return durationNanos != FOR_EVER;

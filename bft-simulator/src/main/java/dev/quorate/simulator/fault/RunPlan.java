@@ -140,8 +140,7 @@ public record RunPlan(
     /** Whether a fault of this machine, or of one of its links, never heals. */
     public boolean staysImpaired(Peer machine) {
         return faults.stream()
-                .anyMatch(fault ->
-                        fault.durationNanos() == Fault.FOR_EVER && fault.group().contains(machine));
+                .anyMatch(fault -> fault.impairsForEver() && fault.group().contains(machine));
     }
 
     /** How many replicas there are that are no members at first. */

@@ -60,7 +60,7 @@ final class HardshipsTest {
                         || fault.kind() == Fault.Kind.DIVERGENCE
                         || fault.kind() == Fault.Kind.DAMAGED_MAP) {
                     assertThat(counted).containsAll(fault.group());
-                } else if (fault.durationNanos() == Fault.FOR_EVER) {
+                } else if (fault.impairsForEver()) {
                     assertThat(fault.group()).containsAnyElementsOf(counted);
                 }
             }
@@ -70,6 +70,15 @@ final class HardshipsTest {
                     .forEach(counted::add);
             assertThat(counted).hasSizeLessThanOrEqualTo(protocol.maxFaulty(plan.replicas()));
         }
+    }
+
+    @Test
+    void someUsigsAreSlowForAWhileAndSomeForEver() {
+        assertThat(plans(Protocol.MINBFT).stream()
+                        .flatMap(plan -> plan.faults().stream())
+                        .filter(fault -> fault.kind() == Fault.Kind.SLOW_USIG)
+                        .map(Fault::heals))
+                .contains(true, false);
     }
 
     @Test
