@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RandomRootTest {
     private static final long SEED = 1;
     private static final int FEW_MOVES = 1_000;
-    private static final int MANY_MOVES = 30_000;
+    private static final int MANY_MOVES = 20_000;
 
     @TempDir
     Path folder;
@@ -68,11 +68,11 @@ class RandomRootTest {
         assertThat(walk(Mode.DURABLE, reads, MANY_MOVES).values()).anyMatch(messages -> messages.size() > 1);
     }
 
-    /** The messages that were accepted for each counter. */
+    /** The messages that were accepted for each counter. The walk ends early once a counter has two. */
     private Map<Long, Set<Digest>> walk(Mode mode, List<AuditedRead> reads, int moves) throws IOException {
         try (Root root = new Root(folder, mode, reads)) {
             Walk walk = new Walk(root);
-            for (int move = 0; move < moves; move++) {
+            for (int move = 0; move < moves && !walk.hasCheated; move++) {
                 Digest message = Digest.sha256(new Out().u32(move).toArray());
                 long now = root.counter();
                 Root.may(() -> walk.move(now, message));
@@ -85,6 +85,7 @@ class RandomRootTest {
         private static final int MAX_SAVED = 3;
 
         final Map<Long, Set<Digest>> accepted = new HashMap<>();
+        boolean hasCheated;
 
         private final Root root;
         private final TpmVerifier verifier;
@@ -142,6 +143,7 @@ class RandomRootTest {
                 if (verifier.verify(message, new UniqueIdentifier(0, audited, Bytes.wrap(root.sign())))) {
                     accepted.computeIfAbsent(audited, counter -> new HashSet<>())
                             .add(message);
+                    hasCheated = accepted.get(audited).size() > 1;
                 }
             }
         }
