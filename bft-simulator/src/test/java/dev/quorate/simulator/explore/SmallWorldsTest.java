@@ -77,15 +77,18 @@ final class SmallWorldsTest {
                         .takeWhile(event -> !event.contains("is timely from now on"))
                         .toList();
 
-        for (String goal : goals(world.family().replaceAll(".*/", ""))) {
+        for (String goal :
+                goals(world.family().replaceAll(".*/", ""), world.family().startsWith("pbft"))) {
             assertThat(rounds).as(goal).anyMatch(event -> event.matches(".*" + goal + ".*"));
         }
     }
 
-    private static List<String> goals(String kind) {
+    private static List<String> goals(String kind, boolean isPbft) {
         return switch (kind) {
             case "one-view-change", "crash" -> List.of("RequestExecuted", "Commit\\[.*view=view 1");
-            case "two-view-changes" -> List.of("RequestExecuted", "Commit\\[.*view=view 2");
+            // Undisturbed, both requests are committed by then, and MinBFT does not propose them again.
+            case "two-view-changes" ->
+                List.of("RequestExecuted", isPbft ? "Commit\\[.*view=view 2" : "ViewEntered\\[view=view 2");
             case "checkpoint" -> List.of("CheckpointStable", "ViewEntered\\[view=view 1");
             case "map-transfer" -> List.of("StatePart.*nodes=.node", "StateTransferFinished");
             case "map-checkpoint" -> List.of("CheckpointStable");

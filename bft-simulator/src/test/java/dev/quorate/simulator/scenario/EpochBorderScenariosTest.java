@@ -12,6 +12,7 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.MinCommit;
+import dev.quorate.core.message.MinPrepare;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.node.Ending;
 import java.time.Duration;
@@ -52,7 +53,12 @@ class EpochBorderScenariosTest {
     @ParameterizedTest
     @EnumSource
     void r2ANewViewReachesBeyondTheEnd(Protocol protocol) {
-        start(protocol);
+        start(protocol == Protocol.PBFT ? Scenario.pbft(4) : Scenario.minbft(5));
+        // MinBFT proposes again only what is not committed, so only the next primary votes beyond the end.
+        Valve proposals = cluster.lose(Flow.of(MinPrepare.class)
+                .to(2, 3, 4)
+                .where(message -> message instanceof MinPrepare prepare
+                        && prepare.sequenceNumber().value() > END));
         Valve votes = cluster.lose(Flow.all()
                 .where(message ->
                         (message instanceof Commit commit && commit.view().number() == 0)
@@ -66,12 +72,18 @@ class EpochBorderScenariosTest {
         }
         cluster.runUntil(
                 () -> replicas()
+                        .limit(protocol == Protocol.PBFT ? 4 : 2)
                         .allMatch(replica -> cluster.status(replica).ordered().value() == END + 2),
                 SOON);
         cluster.runFor(Duration.ofMillis(5));
         cluster.replica(0).crash(Ending.KILLED);
-        cluster.runUntil(() -> cluster.status(1).view().number() == 1, SOON);
+        cluster.runUntil(
+                () -> replicas()
+                        .skip(1)
+                        .allMatch(replica -> cluster.status(replica).view().number() == 1),
+                SOON);
         votes.open();
+        proposals.open();
         Valve beyond = cluster.hold(Flow.all()
                 .where(message -> (message instanceof Commit commit
                                 && commit.view().number() > 0
