@@ -33,6 +33,9 @@ final class Installer {
         Commands.Primary primary = Commands.createPrimary(tpm, Spec.TPM_RH_OWNER, SigningKey.template(unique()));
         SigningKey key = SigningKey.of(primary.publicArea());
         if (before.isPresent()) {
+            if (before.get().isReady() && !hasKey(before.get())) {
+                before.get().setAside(directory); // This may be the wrong TPM, and the right one still has that key.
+            }
             delete(before.get());
         }
         State planned = plan(new Layout(key, mode, free(FIRST_INDEX, Layout.INDICES)), free(FIRST_KEY, 1), epoch);

@@ -27,7 +27,16 @@ record State(TpmIdentity identity, int keyHandle, long firstValue, boolean isRea
     }
 
     void write(Path directory) throws IOException {
-        FILE.write(
+        write(FILE, directory);
+    }
+
+    /** Keeps this state beside the one that replaces it. */
+    void setAside(Path directory) throws IOException {
+        write(new CheckedFile(FILE.name() + ".earlier", FILE.magic(), FILE.remedy()), directory);
+    }
+
+    private void write(CheckedFile file, Path directory) throws IOException {
+        file.write(
                 directory,
                 new Out()
                         .sized(identity.encode().encode().toArray())

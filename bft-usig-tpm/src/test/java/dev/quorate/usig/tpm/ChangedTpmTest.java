@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.usig.Usig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,18 @@ class ChangedTpmTest extends OnSwtpm {
         swtpm.reboot();
         provider.remove(context("a"));
         assertThat(objects()).isEmpty();
+    }
+
+    @Test
+    void aRenewalOnAnotherTpmKeepsTheStateThatNamesTheKnownKey() throws IOException {
+        provider.init(context("a"), 0);
+        byte[] known = Files.readAllBytes(folder.resolve("a/tpm-state"));
+        swtpm.clear();
+
+        provider.renew(context("a"), 1);
+        provider.renew(context("a"), 2);
+
+        assertThat(folder.resolve("a/tpm-state.earlier")).hasBinaryContent(known);
     }
 
     private void disable(int hierarchy) throws IOException {
