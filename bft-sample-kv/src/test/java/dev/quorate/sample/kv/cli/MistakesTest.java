@@ -52,7 +52,7 @@ class MistakesTest {
         scan DIR --limit 0              | --limit must be at least 1, not 0
         init DIR                        | is there already and not empty
         init DIR/cluster.yaml           | is there already, and is not a folder
-        init NEW --protocol minbft --usig tpm | no USIG provider on the class path has the name 'tpm'; known:
+        init NEW --protocol minbft --usig hsm | no USIG provider on the class path has the name 'hsm'; known:
         init NEW --usig hmac            | --usig and --counter go with --protocol minbft; pbft needs no USIG
         init NEW --counter log          | --usig and --counter go with --protocol minbft; pbft needs no USIG
         init NEW --protocol minbft --counter loose | --counter is 'loose', but has to be one of [log, synced, volatile]
