@@ -84,6 +84,16 @@ class UsigCommandTest {
     }
 
     @Test
+    void aVerificationOfVersion1StillCounts() throws IOException {
+        Path sample = Path.of("src/test/resources/enrolment-1");
+        Files.createDirectories(file("earlier/enrolment"));
+        Files.copy(sample.resolve("cluster.yaml"), file("earlier/cluster.yaml"));
+        Files.copy(sample.resolve("beta.verified"), file("earlier/enrolment/beta.verified"));
+
+        assertThat(type(0, "fingerprint ./earlier")).contains("replica 1 (beta) is verified");
+    }
+
+    @Test
     void aReplayedAnswerIsRefused() throws IOException {
         challengeAndAnswer();
         type(0, "usig check ./alpha " + ANSWER);
