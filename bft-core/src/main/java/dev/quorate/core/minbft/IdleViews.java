@@ -1,13 +1,10 @@
 package dev.quorate.core.minbft;
 
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.message.Batch;
 import dev.quorate.core.smr.Window;
-import dev.quorate.core.wire.Batches;
-import java.util.Optional;
 
 /**
- * Has the primary propose null batches up to the next checkpoint if views keep changing without one. Each view proposes again
+ * Has the primary fill the positions up to the next checkpoint if views keep changing without one. Each view proposes again
  * what lies above the stable checkpoint, and the streams keep every copy. So on an idle cluster, a faulty client and a faulty
  * replica that {@linkplain WaitingClients force view changes} could fill the memory.
  */
@@ -30,9 +27,8 @@ final class IdleViews {
         stable = window.low();
     }
 
-    /** The null batch, if the primary has to propose one at {@code at}. */
-    Optional<Batch> batchAt(SequenceNumber at) {
-        boolean isDue = views >= MOST_VIEWS && !at.isAfter(window.checkpointAtOrAbove(stable.next()));
-        return isDue ? Optional.of(Batches.nullBatch()) : Optional.empty();
+    /** Whether the primary has to propose something after {@code last}. */
+    boolean needsMoreThan(SequenceNumber last) {
+        return views >= MOST_VIEWS && window.checkpointAtOrAbove(stable.next()).isAfter(last);
     }
 }

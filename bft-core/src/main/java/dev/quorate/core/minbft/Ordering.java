@@ -86,7 +86,12 @@ final class Ordering implements Proposer.Ordering {
 
     @Override
     public Optional<Batch> ownBatch(SequenceNumber at) {
-        return starts.batchAt(at).or(() -> idleViews.batchAt(at));
+        return starts.batchAt(at);
+    }
+
+    @Override
+    public boolean needsMoreThan(SequenceNumber last) {
+        return idleViews.needsMoreThan(last);
     }
 
     /** A view was entered. */

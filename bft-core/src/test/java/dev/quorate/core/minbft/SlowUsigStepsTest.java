@@ -3,13 +3,17 @@ package dev.quorate.core.minbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.smr.Event;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +59,37 @@ final class SlowUsigStepsTest extends History {
 
         assertThat(said(machine(1), MinPrepare.class)).isEmpty();
         assertThat(machine(2).executed).containsExactly("op1");
+    }
+
+    @Test
+    void aPeerThatKeepsSayingThatItIsBehindGetsOneStatusInAnInterval() {
+        begin(3, 0, 1);
+        cluster.execute(1);
+        cluster.tick(2);
+        machine(1).sent.clear();
+
+        MinStatus behind = new MinStatus(
+                new ReplicaId(2), View.ZERO, false, SequenceNumber.ZERO, SequenceNumber.ZERO, List.of(0L, 0L, 0L));
+        cluster.tell(1, Collections.nCopies(20, seal(behind)));
+
+        assertThat(sent(machine(1), MinStatus.class)).hasSize(1);
+    }
+
+    @Test
+    void theDraftThatTheUsigHasOutlivesStableCheckpointsAndACrash() {
+        begin(3);
+        machine(2).hold(Event.Certified.class);
+        cluster.execute(Cluster.INTERVAL + 1);
+        assertThat(machine(2).replica().status().stable().value()).isEqualTo(Cluster.INTERVAL);
+
+        machine(2).restart();
+        machine(2).release();
+        cluster.tick(20);
+        cluster.cutOff(1);
+        cluster.execute(1);
+        cluster.tick(5);
+
+        assertThat(machine(0).executed).as("the vote of replica 2 counts").hasSize(Cluster.INTERVAL + 2);
     }
 
     @Test

@@ -40,6 +40,11 @@ public final class Proposer {
         default Optional<Batch> ownBatch(SequenceNumber at) {
             return Optional.empty();
         }
+
+        /** Whether the protocol needs positions after {@code last} filled. They get null batches if nothing waits. */
+        default boolean needsMoreThan(SequenceNumber last) {
+            return false;
+        }
     }
 
     /** Requests for which the service has been asked to predict. */
@@ -110,7 +115,7 @@ public final class Proposer {
         // On the way to the epoch's end or to a checkpoint, requests take the positions that null batches would get.
         boolean ends =
                 parts.epochEnd.needsMoreThan(lastProposed) && (!hasFilled || !parts.epochEnd.isFarFrom(lastProposed));
-        boolean hurries = ends || parts.filling.needsMoreThan(lastProposed);
+        boolean hurries = ends || needsCheckpoint();
         while (asked == null && parts.pool.hasReady() && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
             if (!hasRoom()) {
                 propose(Batches.nullBatch());
@@ -130,9 +135,13 @@ public final class Proposer {
             hasFilled = true;
             propose(Batches.nullBatch());
         }
-        while (asked == null && parts.filling.needsMoreThan(lastProposed) && mayFill()) {
+        while (asked == null && needsCheckpoint() && mayFill()) {
             propose(Batches.nullBatch());
         }
+    }
+
+    private boolean needsCheckpoint() {
+        return parts.filling.needsMoreThan(lastProposed) || ordering.needsMoreThan(lastProposed);
     }
 
     /** A status interval has passed. */
