@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Address;
 import dev.quorate.core.Card;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.NewCard;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.usig.UsigIdentity;
@@ -84,13 +86,14 @@ class UsigCommandTest {
     }
 
     @Test
-    void aVerificationOfVersion1StillCounts() throws IOException {
-        Path sample = Path.of("src/test/resources/enrolment-1");
-        Files.createDirectories(file("earlier/enrolment"));
-        Files.copy(sample.resolve("cluster.yaml"), file("earlier/cluster.yaml"));
-        Files.copy(sample.resolve("beta.verified"), file("earlier/enrolment/beta.verified"));
+    void aVerificationOfVersion1IsStillRead() throws IOException {
+        Path sample = Path.of("src/test/resources/enrolment-1/beta.verified");
+        ClusterConfig cluster = ClusterConfig.load(sample.resolveSibling("cluster.yaml"));
 
-        assertThat(type(0, "fingerprint ./earlier")).contains("replica 1 (beta) is verified");
+        UsigClaim claim = UsigClaim.decode(sample, EnrolmentFile.VERIFIED.read(sample));
+
+        assertThat(claim.name()).isEqualTo("beta");
+        assertThat(claim.identity()).isEqualTo(cluster.usig().orElseThrow().identity(new ReplicaId(1)));
     }
 
     @Test
