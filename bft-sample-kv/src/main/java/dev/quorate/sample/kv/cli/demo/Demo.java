@@ -30,12 +30,15 @@ import org.HdrHistogram.Histogram;
 /** The story that {@code kv demo} tells. */
 final class Demo {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int WRITES_BEFORE = 150;
-    private static final int WRITES_AFTER = 150;
+    private static final int WRITES = 150;
+
+    /** With TPMs, each write waits for dozens of their commands. */
+    private static final int WRITES_WITH_TPMS = 30;
 
     private final LocalCluster cluster;
     private final ClusterConfig config;
     private final PrintWriter out;
+    private final int writesInAStep;
     /** What the cluster has acknowledged, and so must never lose. */
     private final SortedMap<Bytes, Bytes> acknowledged = new TreeMap<>();
 
@@ -43,6 +46,7 @@ final class Demo {
         this.cluster = cluster;
         this.config = cluster.config();
         this.out = out;
+        this.writesInAStep = cluster.plan().hasTpms() ? WRITES_WITH_TPMS : WRITES;
     }
 
     void run() throws IOException, InterruptedException {
@@ -95,10 +99,10 @@ final class Demo {
         step("3. Writing and reading, one request after the other");
         detail("The client believes a result when %d replicas report the same.", config.f() + 1);
         Histogram writes = latencies();
-        for (int i = 0; i < WRITES_BEFORE; i++) {
+        for (int i = 0; i < writesInAStep; i++) {
             write(kv, writes);
         }
-        detail("%d writes: %s", WRITES_BEFORE, show(writes));
+        detail("%d writes: %s", writesInAStep, show(writes));
         Histogram reads = latencies();
         readAll(kv, reads);
         detail("%d reads:  %s", reads.getTotalCount(), show(reads));
@@ -147,8 +151,8 @@ final class Demo {
 
     private Histogram writeAndKill(KvClient kv, ReplicaId victim) throws InterruptedException {
         Histogram writes = latencies();
-        for (int i = 0; i < WRITES_AFTER; i++) {
-            if (i == WRITES_AFTER / 3) {
+        for (int i = 0; i < writesInAStep; i++) {
+            if (i == writesInAStep / 3) {
                 cluster.replica(victim).kill();
                 detail("%s is dead.", victim);
             }
