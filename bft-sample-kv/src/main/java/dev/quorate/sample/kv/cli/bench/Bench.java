@@ -118,6 +118,7 @@ record Bench(
     private BenchResult measure(
             BenchLoad load, Duration before, List<KvClient> clients, BenchMeter meter, Progress progress)
             throws InterruptedException {
+        double firstView = meter.view();
         try (BenchClock clock = new BenchClock()) {
             BenchLoop loop = new BenchLoop(load, senders(clients), clock, before, measured, runs);
             CompletableFuture<Void> end = loop.start();
@@ -125,7 +126,7 @@ record Bench(
             List<BenchMeter.Reading> readings = new ArrayList<>();
             for (int run = 0; run <= runs; run++) {
                 seconds.watchUntil(before.plus(measured.multipliedBy(run)));
-                readings.add(meter.read(loop.answered()));
+                readings.add(meter.read(loop));
             }
             // The last requests end by themselves, with a result or with the client's timeout.
             end.join();
@@ -133,7 +134,8 @@ record Bench(
                     .mapToObj(run ->
                             BenchMeter.Reading.between(readings.get(run), readings.get(run + 1), loop.latencies(run)))
                     .toList();
-            return new BenchResult(load, outcomes, seconds.answered(), loop.failed(), loop.lastFailure());
+            return new BenchResult(
+                    load, outcomes, seconds.answered(), loop.failed(), loop.lastFailure(), meter.view() - firstView);
         }
     }
 }

@@ -22,7 +22,7 @@ final class BenchJson {
                 Locale.ROOT,
                 "{\"protocol\":\"%s\",\"durability\":%s,\"replicas\":%d,\"clients\":%d,\"pipeline\":%d,\"rate\":%s,"
                         + "\"requestBytes\":%d,\"replyBytes\":%d,\"stateMib\":%d,\"entryBytes\":%d,"
-                        + "\"warmupSeconds\":%.3f,\"seconds\":%.3f,\"failed\":%d,"
+                        + "\"warmupSeconds\":%.3f,\"seconds\":%.3f,\"failed\":%d,\"viewChanges\":%s,"
                         + "%s,\"runs\":[%s],\"perSecond\":%s,\"footprints\":[%s],\"recovery\":%s}",
                 config.protocol().configName(),
                 report.durability()
@@ -39,6 +39,7 @@ final class BenchJson {
                 bench.warmup().toMillis() / 1e3,
                 bench.measured().toMillis() / 1e3,
                 result.failed(),
+                number(0, result.viewChanges()),
                 figures(result.runs()),
                 result.runs().stream()
                         .map(run -> "{" + figures(List.of(run)) + "}")
@@ -65,6 +66,8 @@ final class BenchJson {
         int replicas = runs.get(0).replicaCpuMicros().size();
         return "\"completed\":" + median(0, runs, BenchRun::requests)
                 + ",\"requestsPerSecond\":" + median(1, runs, BenchRun::requestsPerSecond)
+                + ",\"offeredPerSecond\":" + median(1, runs, BenchRun::offeredPerSecond)
+                + ",\"refusedPerSecond\":" + median(1, runs, BenchRun::refusedPerSecond)
                 + ",\"latencyMillis\":{\"p50\":" + median(3, runs, run -> run.millis(50))
                 + ",\"p90\":" + median(3, runs, run -> run.millis(90))
                 + ",\"p99\":" + median(3, runs, run -> run.millis(99))

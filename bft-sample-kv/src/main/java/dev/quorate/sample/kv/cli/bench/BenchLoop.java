@@ -1,12 +1,12 @@
 package dev.quorate.sample.kv.cli.bench;
 
+import dev.quorate.core.InvocationException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -18,13 +18,13 @@ import org.HdrHistogram.Histogram;
  *
  * <p>In a closed loop a request is due when the one before it has its result. At a rate it is due at a moment that was fixed
  * from the start, and its latency counts from then even if it had to wait in the client. A cluster that stands still for a
- * second so shows in all requests of that second, not just in those under way ("coordinated omission").
+ * second so shows in all requests of that second, not just in those under way ("coordinated omission"). The rate is offered
+ * whatever the cluster does, so the clients may refuse requests. Latencies are those of the requests that got a result.
  *
  * <p>All times are in nanoseconds since the start of the load.
  */
 final class BenchLoop {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
-    private static final long GRACE = SECOND;
     private static final long MAX_LATENCY = TimeUnit.MINUTES.toNanos(2);
 
     /** Time as the load sees it; tests have one of their own. */
@@ -45,10 +45,13 @@ final class BenchLoop {
     /** Of the requests that were due in each period. */
     private final List<Histogram> latencies;
 
+    private final LongAdder offered = new LongAdder();
     private final LongAdder answered = new LongAdder();
+    private final LongAdder refused = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    private final AtomicLong planned = new AtomicLong();
+    /** The requests under way, and one more for each sender that has not ended. */
     private final AtomicInteger running = new AtomicInteger();
+
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile Throwable lastFailure;
     private volatile boolean stopped;
@@ -78,9 +81,14 @@ final class BenchLoop {
 
     /** Begins. What is returned completes after the last period, when no request is under way any more. */
     CompletableFuture<Void> start() {
-        running.set(clients.size() * load.underWay());
-        for (int i = 0; i < load.underWay(); i++) {
-            clients.forEach(this::next);
+        if (load.rate().isPresent()) {
+            running.set(1);
+            clock.after(0, () -> offer(0));
+        } else {
+            running.set(clients.size() * load.underWay());
+            for (int i = 0; i < load.underWay(); i++) {
+                clients.forEach(this::next);
+            }
         }
         return ended;
     }
@@ -90,12 +98,22 @@ final class BenchLoop {
         stopped = true;
     }
 
+    /** How many requests were given to the clients so far. */
+    long offered() {
+        return offered.sum();
+    }
+
+    /** How many requests the clients have refused so far, because the load is too high. */
+    long refused() {
+        return refused.sum();
+    }
+
     /** How many requests have got a result so far. */
     long answered() {
         return answered.sum();
     }
 
-    /** How many requests ended without a result so far. */
+    /** How many other requests ended without a result so far. */
     long failed() {
         return failed.sum();
     }
@@ -110,55 +128,65 @@ final class BenchLoop {
         return latencies.get(ofPeriod);
     }
 
-    /** A client may have one more request under way. */
+    /** In a closed loop, a client may have one more request under way. */
     private void next(Supplier<CompletableFuture<Void>> client) {
         long now = clock.nanos();
-        long due = nextDue(now);
-        while (due < end && now >= sendBefore(due)) {
-            // The cluster does not keep up with the rate. This one is never sent, and would have taken longer than
-            // that.
-            record(due, now);
-            due = nextDue(now);
-        }
-        if (due >= end || stopped) {
-            if (running.decrementAndGet() == 0) {
-                ended.complete(null);
-            }
-        } else if (due > now) {
-            long at = due;
-            clock.after(due - now, () -> send(client, at));
+        if (now >= end || stopped) {
+            finishOne();
         } else {
-            send(client, due);
+            send(client, now, () -> next(client));
         }
     }
 
-    private long nextDue(long now) {
-        if (load.rate().isEmpty()) {
-            return now;
-        }
-        long number = planned.getAndIncrement();
+    /** At a rate, gives the clients in turn all requests that are due, from that of number {@code first} on. */
+    private void offer(long first) {
         int rate = load.rate().getAsInt();
-        return number / rate * SECOND + number % rate * SECOND / rate;
+        for (long number = first; ; number++) {
+            long due = number / rate * SECOND + number % rate * SECOND / rate;
+            long now = clock.nanos();
+            if (Math.max(due, now) >= end || stopped) {
+                finishOne();
+                return;
+            }
+            if (due > now) {
+                long next = number;
+                clock.after(due - now, () -> offer(next));
+                return;
+            }
+            running.incrementAndGet();
+            send(clients.get((int) (number % clients.size())), due, this::finishOne);
+        }
     }
 
-    /** What piled up in the warm-up is left there; after the end, what is late has some time to go out. */
-    private long sendBefore(long due) {
-        return due < measureFrom ? measureFrom : end + GRACE;
+    private void finishOne() {
+        if (running.decrementAndGet() == 0) {
+            ended.complete(null);
+        }
     }
 
-    private void send(Supplier<CompletableFuture<Void>> client, long due) {
-        // Nobody waits for this future: both ends of a request lead to the next one.
-        CompletableFuture<Void> unused = client.get().whenComplete((result, failure) -> {
+    private void send(Supplier<CompletableFuture<Void>> client, long due, Runnable afterwards) {
+        offered.increment();
+        // Nobody waits for this future: the request is counted whichever way it ends.
+        CompletableFuture<Void> unused = client.get().handle((result, failure) -> {
             if (failure == null) {
                 answered.increment();
                 record(due, clock.nanos());
             } else {
-                failed.increment();
                 // Steps between the client and this one wrap what went wrong.
-                lastFailure = failure instanceof CompletionException ? failure.getCause() : failure;
+                count(failure instanceof CompletionException ? failure.getCause() : failure);
             }
-            next(client);
+            afterwards.run();
+            return null;
         });
+    }
+
+    private void count(Throwable failure) {
+        if (failure instanceof InvocationException e && e.reason() == InvocationException.Reason.OVERLOADED) {
+            refused.increment();
+        } else {
+            failed.increment();
+            lastFailure = failure;
+        }
     }
 
     private void record(long due, long until) {

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -39,6 +40,8 @@ final class BenchMeter {
      * One look at the meter.
      *
      * @param answered how many requests had a result
+     * @param offered how many were given to the clients
+     * @param refused how many the clients refused
      * @param position up to where the replicas have executed; they are asked meanwhile
      * @param cpuMicros of each process, since its start
      * @param traffic of all replicas together, since their start
@@ -46,19 +49,24 @@ final class BenchMeter {
     record Reading(
             long nanos,
             long answered,
+            long offered,
+            long refused,
             CompletableFuture<Double> position,
             List<Double> cpuMicros,
             Optional<ReplicaTraffic> traffic) {
         /** What happened between two readings. */
         static BenchRun between(Reading first, Reading last, Histogram latencies) {
             long requests = last.answered - first.answered;
+            double seconds = (last.nanos - first.nanos) / 1e9;
             double positions = last.position.join() - first.position.join();
             List<Double> cpu = IntStream.range(0, first.cpuMicros.size())
                     .mapToObj(i -> (last.cpuMicros.get(i) - first.cpuMicros.get(i)) / requests)
                     .toList();
             return new BenchRun(
                     requests,
-                    requests / ((last.nanos - first.nanos) / 1e9),
+                    requests / seconds,
+                    (last.offered - first.offered) / seconds,
+                    (last.refused - first.refused) / seconds,
                     latencies,
                     requests / positions,
                     cpu.get(0),
@@ -67,10 +75,25 @@ final class BenchMeter {
         }
     }
 
-    Reading read(long answered) throws InterruptedException {
+    Reading read(BenchLoop loop) throws InterruptedException {
         long now = System.nanoTime();
+        long answered = loop.answered();
+        long offered = loop.offered();
+        long refused = loop.refused();
         List<Double> cpuMicros = processes.stream().map(BenchMeter::cpuMicros).toList();
-        return new Reading(now, answered, position(), cpuMicros, traffic());
+        return new Reading(
+                now,
+                answered,
+                offered,
+                refused,
+                median(status -> status.executed().value()),
+                cpuMicros,
+                traffic());
+    }
+
+    /** The number of the replicas' view. Waits for their answers. */
+    double view() {
+        return median(status -> status.view().number()).join();
     }
 
     private static double cpuMicros(ProcessHandle process) {
@@ -82,17 +105,17 @@ final class BenchMeter {
     }
 
     /** What the replica in the middle says: whether some are behind or lie makes no difference. */
-    private CompletableFuture<Double> position() {
+    private CompletableFuture<Double> median(ToDoubleFunction<ReplicaStatus> figure) {
         Collection<CompletableFuture<ReplicaStatus>> asked = client.inspect().values();
         List<CompletableFuture<Double>> answers = asked.stream()
-                .map(answer -> answer.handle((status, failure) ->
-                        failure == null ? (double) status.executed().value() : Double.NaN))
+                .map(answer ->
+                        answer.handle((status, failure) -> failure == null ? figure.applyAsDouble(status) : Double.NaN))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
                 .thenApply(all -> {
                     double[] known = answers.stream()
                             .mapToDouble(CompletableFuture::join)
-                            .filter(position -> !Double.isNaN(position))
+                            .filter(value -> !Double.isNaN(value))
                             .toArray();
                     return Spread.of(known).median();
                 });

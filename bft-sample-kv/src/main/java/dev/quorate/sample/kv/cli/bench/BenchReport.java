@@ -58,6 +58,11 @@ record BenchReport(ClusterConfig config, Optional<Durability> durability, Bench 
         out.println(result.load().name() + ", " + manner(result.load()));
         out.println("throughput  " + result.spread(BenchRun::requestsPerSecond).show(" requests/s") + ", "
                 + result.runs().stream().mapToLong(BenchRun::requests).sum() + " in all");
+        if (result.load().rate().isPresent() || result.median(BenchRun::refusedPerSecond) > 0) {
+            out.println(
+                    "offered     " + result.spread(BenchRun::offeredPerSecond).show(" requests/s") + ", refused "
+                            + result.spread(BenchRun::refusedPerSecond).show(" requests/s"));
+        }
         out.println("latency     p50 " + latency(result, 50) + ", p90 " + latency(result, 90) + ", p99 "
                 + latency(result, 99) + ", max " + latency(result, 100));
         out.println("batches     " + result.spread(BenchRun::batch).show(" requests") + " on average");
@@ -70,6 +75,11 @@ record BenchReport(ClusterConfig config, Optional<Durability> durability, Bench 
                     + " from them (" + traffic(result, ReplicaTraffic::sentBytes) + " bytes)");
         }
         out.println("failed      " + result.failed());
+        out.println("new views   " + viewChanges(result) + ", warm-up included");
+    }
+
+    private static String viewChanges(BenchResult result) {
+        return Double.isNaN(result.viewChanges()) ? "?" : Long.toString(Math.round(result.viewChanges()));
     }
 
     private static String latency(BenchResult result, double percentile) {

@@ -8,10 +8,17 @@ import java.util.function.ToDoubleFunction;
  * How a cluster did under a load.
  *
  * @param perSecond how many requests had a result in each second from the start of the load
- * @param failed requests that ended without a result, at any time
+ * @param failed requests that ended without a result, at any time, except those that were refused
  * @param lastFailure why the last of them did; null if there was none
+ * @param viewChanges by how much the view rose, warm-up included; not a number if the replicas did not say
  */
-record BenchResult(BenchLoad load, List<BenchRun> runs, List<Long> perSecond, long failed, Throwable lastFailure) {
+record BenchResult(
+        BenchLoad load,
+        List<BenchRun> runs,
+        List<Long> perSecond,
+        long failed,
+        Throwable lastFailure,
+        double viewChanges) {
     /** What is answered of a rate that is kept: nearly all, but for those under way at the start and at the end. */
     private static final double KEPT = 0.95;
 
@@ -32,6 +39,6 @@ record BenchResult(BenchLoad load, List<BenchRun> runs, List<Long> perSecond, lo
         }
         return Optional.of(
                 "the rate of " + load.name() + " was not reached, but " + Spread.digits(reached)
-                        + ": requests wait longer and longer, and their latencies say only how long that went on. Lower --rate");
+                        + ": the others wait in the clients or are refused, and latencies show that wait. Lower --rate to measure latency");
     }
 }

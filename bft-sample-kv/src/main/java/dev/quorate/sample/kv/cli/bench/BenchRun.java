@@ -9,6 +9,8 @@ import org.HdrHistogram.Histogram;
 /**
  * What one measurement has shown. What could not be told is not a number.
  *
+ * @param offeredPerSecond how many requests the clients were given
+ * @param refusedPerSecond how many of these they refused as too many
  * @param latencies in nanoseconds
  * @param batch how many requests were ordered together, on average
  * @param clientCpuMicros processor time for each request in the process of the clients
@@ -18,6 +20,8 @@ import org.HdrHistogram.Histogram;
 record BenchRun(
         long requests,
         double requestsPerSecond,
+        double offeredPerSecond,
+        double refusedPerSecond,
         Histogram latencies,
         double batch,
         double clientCpuMicros,

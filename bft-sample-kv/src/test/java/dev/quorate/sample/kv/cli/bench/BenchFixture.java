@@ -19,6 +19,8 @@ final class BenchFixture {
         return new BenchRun(
                 requests,
                 rate,
+                3 * rate,
+                2 * rate,
                 latencies,
                 6,
                 98,
@@ -28,10 +30,10 @@ final class BenchFixture {
 
     static BenchResult clients(int clients, BenchRun... runs) {
         return new BenchResult(
-                new BenchLoad(clients, 1, OptionalInt.empty()), List.of(runs), List.of(10L, 1200L, 30L), 0, null);
+                new BenchLoad(clients, 1, OptionalInt.empty()), List.of(runs), List.of(10L, 1200L, 30L), 0, null, 1);
     }
 
     static BenchResult rate(int rate, BenchRun... runs) {
-        return new BenchResult(new BenchLoad(16, 64, OptionalInt.of(rate)), List.of(runs), List.of(), 0, null);
+        return new BenchResult(new BenchLoad(16, 64, OptionalInt.of(rate)), List.of(runs), List.of(), 0, null, 1);
     }
 }

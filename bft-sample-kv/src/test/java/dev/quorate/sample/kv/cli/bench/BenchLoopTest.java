@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.InvocationException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -96,7 +98,7 @@ class BenchLoopTest {
         assertThat(millis(latencies, 89)).isBetween(0.9, 1.1);
         assertThat(millis(latencies, 95)).isBetween(480.0, 520.0);
         assertThat(millis(latencies, 100)).isBetween(990.0, 1_010.0);
-        assertThat(mostUnderWay).isEqualTo(8);
+        assertThat(mostUnderWay).isBetween(100, 101);
     }
 
     @Test
@@ -108,16 +110,25 @@ class BenchLoopTest {
     }
 
     @Test
-    void whatIsNeverSentBecauseTheRateIsTooHighCountsAsLate() {
-        BenchLoop loop = run(rate(1, 1, 20), Duration.ZERO, 10, 1, at -> 100);
-        // 10 in a second until one second after the end, when those that are left have waited for 1 to 5.5 s.
-        assertThat(loop.answered()).isEqualTo(110);
-        assertThat(loop.latencies(0).getTotalCount()).isEqualTo(200);
-        assertThat(millis(loop.latencies(0), 50)).isBetween(2_950.0, 3_150.0);
+    void aRateIsOfferedWhateverTheClientsDoWithIt() {
+        Supplier<CompletableFuture<Void>> refuses = () -> CompletableFuture.failedFuture(
+                new CompletionException(new InvocationException(InvocationException.Reason.OVERLOADED, "too many")));
+        Supplier<CompletableFuture<Void>> isSlow = () -> {
+            CompletableFuture<Void> result = new CompletableFuture<>();
+            time.after(millis(5_000), () -> result.complete(null));
+            return result;
+        };
+        BenchLoop loop = new BenchLoop(rate(2, 1, 20), List.of(refuses, isSlow), time, Duration.ZERO, SECOND, 1);
+        CompletableFuture<Void> end = loop.start();
+        time.runToTheEnd();
+        assertThat(end).isCompleted();
+        assertThat(List.of(loop.offered(), loop.refused(), loop.answered(), loop.failed()))
+                .containsExactly(20L, 10L, 10L, 0L);
+        assertThat(loop.latencies(0).getTotalCount()).isEqualTo(10);
     }
 
     @Test
-    void whatPilesUpInTheWarmUpIsLeftThere() {
+    void theLatenciesOfTheWarmUpAreLeftThere() {
         BenchLoop loop = run(rate(1, 1, 20), SECOND, 10, 1, at -> at < 1_000 ? 500 : 1);
         assertThat(loop.latencies(0).getTotalCount()).isEqualTo(200);
         assertThat(millis(loop.latencies(0), 100)).isLessThan(2);

@@ -52,12 +52,14 @@ class BenchReportTest {
                         "pbft, memory, 4 replicas; requests of 0 bytes, replies of 0",
                         "64 clients, closed loop; medians (and ranges) of 3 runs of 10.0 s after 60.0 s of warm-up",
                         "throughput  3,041 requests/s (2,911 to 3,105), 90570 in all",
+                        "offered     9,123 requests/s (8,733 to 9,315), refused 6,082 requests/s (5,822 to 6,210)",
                         "latency     p50 20.4 ms (20.0 to 21.0), p90 38.6 ms (38.0 to 41.0), p99 38.6 ms (38.0 to 41.0),"
                                 + " max 38.6 ms (38.0 to 41.0)",
                         "batches     6.00 requests on average",
                         "CPU         each request 98.0 µs at the clients, 171 + 141 + 140 + 139 µs at the replicas",
                         "messages    each request 18.0 to the replicas (4,200 bytes), 21.0 from them (5,100 bytes)",
-                        "failed      0");
+                        "failed      0",
+                        "new views   1, warm-up included");
     }
 
     @Test
