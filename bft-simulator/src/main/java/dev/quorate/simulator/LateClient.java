@@ -96,7 +96,7 @@ final class LateClient implements SimNetwork.Node {
 
     private void handle(ClientEvent event) {
         if (core != null) {
-            core.protocol().handle(event).forEach(this::apply);
+            core.protocol().handle(event, world.now()).forEach(this::apply);
         }
     }
 

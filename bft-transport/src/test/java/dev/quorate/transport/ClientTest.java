@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLServerSocket;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
@@ -61,34 +62,47 @@ class ClientTest {
         try (SSLServerSocket first = TestPeer.listen(patient.port(0), patient.replica(0));
                 SSLServerSocket second = TestPeer.listen(patient.port(1), patient.replica(1));
                 BftClient client = patient.connect(0)) {
-            for (int i = 0; i < 8; i++) {
-                assertThat(client.invoke(new byte[size])).isNotDone();
-            }
-            try (TestPeer one = TestPeer.accept(first);
-                    TestPeer other = TestPeer.accept(second)) {
-                openSession(patient, one, 0);
-                openSession(patient, other, 1);
-                assertThat(one.receive().length()).isGreaterThan(size);
-            }
-            try (TestPeer replica = TestPeer.accept(first)) {
-                replica.greet(patient.config(), 0);
-                for (int i = 0; i < 8; i++) {
-                    assertThat(replica.receive().length()).isGreaterThan(size);
+            List<CompletableFuture<byte[]>> results = Stream.generate(() -> client.invoke(new byte[size]))
+                    .limit(20)
+                    .toList();
+            try (TestPeer primary = TestPeer.accept(first)) {
+                try (TestPeer backup = TestPeer.accept(second)) {
+                    RequestId question = openSession(patient, primary, 0);
+                    openSession(patient, backup, 1);
+                    // These results open the congestion window for the other eight.
+                    for (int i = 1; i <= 12; i++) {
+                        RequestId request = new RequestId(question.client(), question.session(), i);
+                        primary.receive();
+                        reply(patient, primary, 0, request, Bytes.EMPTY);
+                        reply(patient, backup, 1, request, Bytes.EMPTY);
+                    }
+                    results.get(11).join();
+                }
+                try (TestPeer backup = TestPeer.accept(second)) {
+                    backup.greet(patient.config(), 0);
+                    for (int i = 0; i < 8; i++) {
+                        assertThat(backup.receive().length()).isGreaterThan(size);
+                    }
                 }
             }
         }
     }
 
-    /** The replica lets the client use the session that it asks for. */
-    private static void openSession(ClusterKeys keys, TestPeer replica, int id) throws IOException {
+    /** The replica lets the client use the session that it asks for. Returns the question. */
+    private static RequestId openSession(ClusterKeys keys, TestPeer replica, int id) throws IOException {
         replica.greet(keys.config(), 0);
         MessageValidator validator = new MessageValidator(keys.config(), message -> Optional.empty());
         Validation validation = validator.validate(replica.receive(), new Peer.OfClient(new ClientId(0)));
-        Request question =
-                (Request) ((Validation.Accepted) validation).message().message();
-        Result usable = Result.ok(Bytes.wrap(Counter.add(question.id().session())));
+        RequestId question =
+                ((Request) ((Validation.Accepted) validation).message().message()).id();
+        reply(keys, replica, id, question, Bytes.wrap(Counter.add(question.session())));
+        return question;
+    }
+
+    private static void reply(ClusterKeys keys, TestPeer replica, int id, RequestId request, Bytes value)
+            throws IOException {
         replica.send(keys.replicaSealer(id)
-                .seal(new Reply(new ReplicaId(id), View.ZERO, question.id(), usable))
+                .seal(new Reply(new ReplicaId(id), View.ZERO, request, Result.ok(value)))
                 .frame());
     }
 

@@ -31,7 +31,8 @@ import java.util.TreeSet;
 /**
  * One session of a client, as a deterministic state machine (Castro and Liskov 1999, section 4.1). Not thread-safe.
  *
- * <p>A request goes to the presumed primary; when its timer fires it goes to all replicas. A result counts when
+ * <p>A request goes to the presumed primary; if the session makes no progress, it {@linkplain OutstandingRequests goes to all
+ * replicas}. A result counts when
  * {@code f+1} replicas sent the same: one of them is correct. (With fast reads it takes a certificate quorum, so that
  * every later read reaches a replica that has executed it.)
  *
@@ -40,17 +41,22 @@ import java.util.TreeSet;
  *
  * <p>Now and then a request goes to all from the start: otherwise the backups could not tell how long a primary lets
  * requests wait.
+ *
+ * <p>Invocations for which the {@link CongestionWindow} has no room wait in a queue. Under sustained overload, each would leave it
+ * just before its deadline, and all work would be wasted. So one that has waited for half its time is refused in favour of one that
+ * has not.
  */
 public final class ClientProtocol {
     /** How many invocations may wait in the client for each one that may be under way. */
     private static final int WAITING_FOR_EACH_OUTSTANDING = 64;
-    /** The time between two retransmissions doubles up to this many times the first. */
-    private static final int MAX_BACK_OFF = 8;
     /** Placeholder for the invocation and the ticket of a request that the client makes for itself. */
     private static final long NO_INVOCATION = 0;
 
     /** An invocation that has become a request. */
     private record Started(long invocation, long ticket, Request request) {}
+
+    /** An invocation in the queue, and when it came there. */
+    private record Waiting(ClientEvent.Invoke invoke, long sinceNanos) {}
 
     private final ClientId self;
     private final ClientParts parts;
@@ -63,7 +69,6 @@ public final class ClientProtocol {
 
     private Sealer sealer;
     private int maxOutstanding;
-    private long retryMillis;
     private Duration timeout;
     private Duration samplePeriod;
     private boolean fastReads;
@@ -71,17 +76,17 @@ public final class ClientProtocol {
 
     /** What this event has started: its requests have the last numbers, and are sealed together. */
     private final List<Started> started = new ArrayList<>();
-    /** Requests that have not got their result, by number. */
-    private final NavigableMap<Long, Outstanding> outstanding = new TreeMap<>();
+
+    private final OutstandingRequests outstanding = new OutstandingRequests();
     /** Invocations that wait until they may become requests, in the order in which they came. */
-    private final NavigableMap<Long, ClientEvent.Invoke> waiting = new TreeMap<>();
+    private final NavigableMap<Long, Waiting> waiting = new TreeMap<>();
     /** Invocations that are being read, and whose deadlines have not passed. */
     private final Set<Long> readInvocations = new TreeSet<>();
     /** The request number of each started invocation whose deadline has not passed. */
     private final NavigableMap<Long, Long> numberOf = new TreeMap<>();
 
     private final AcceptedResults accepted;
-    /** The highest view that each replica has named. */
+    /** The highest view that each replica has named, if that was above {@link #view} then. */
     private final Map<ReplicaId, View> views = new TreeMap<>();
     /** The replicas to which the channel broke. */
     private final Set<ReplicaId> disconnected = new TreeSet<>();
@@ -95,6 +100,9 @@ public final class ClientProtocol {
     private boolean asked;
     /** Whether they have answered, and the session was not evicted since. */
     private boolean open;
+
+    /** The time of the current event. */
+    private long nowNanos;
 
     private long lastInvocation;
     private long lastNumber;
@@ -131,7 +139,7 @@ public final class ClientProtocol {
         watches.configure(config, by, parts.watchQuorum(quorums), replyQuorum);
         sealer = by;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
-        retryMillis = config.limits().get(Limit.CLIENT_RETRY);
+        outstanding.configure(config.limits());
         timeout = config.limits().period(Limit.CLIENT_TIMEOUT);
         samplePeriod = config.limits().period(Limit.VIEW_TIMEOUT);
     }
@@ -142,11 +150,8 @@ public final class ClientProtocol {
         configure(next.config(), next.sealer());
         views.clear();
         disconnected.clear();
-        for (Outstanding request : outstanding.values()) {
-            request.startOver(sealer.seal(request.request.message()));
-            effects.add(new ClientEffect.SendToAll(request.request));
-        }
-        startWaiting(); // The new configuration may allow more outstanding requests.
+        outstanding.startOver(sealer, nowNanos, effects);
+        startWaiting(effects); // The new configuration may allow more outstanding requests.
         unanswered.forEach(read -> order(read, effects));
         proofs.startOver(effects);
         watches.startOver(effects);
@@ -157,8 +162,18 @@ public final class ClientProtocol {
         return view;
     }
 
-    /** Handles one event, and returns what has to happen in consequence, in this order. */
-    public List<ClientEffect> handle(ClientEvent event) {
+    /** The requests that a replica may have missed while it was not connected, oldest first. */
+    public List<Verified<Request>> inFlight() {
+        return outstanding.inFlight();
+    }
+
+    /**
+     * Handles one event, and returns what has to happen in consequence, in this order.
+     *
+     * @param nanos a reading of the monotonic clock on which the timers run
+     */
+    public List<ClientEffect> handle(ClientEvent event, long nanos) {
+        nowNanos = nanos;
         List<ClientEffect> effects = new ArrayList<>();
         if (!asked) {
             ask(effects);
@@ -202,8 +217,8 @@ public final class ClientProtocol {
 
     private void onTimer(ClientTimer timer, List<ClientEffect> effects) {
         switch (timer.kind()) {
-            case RETRY -> retry(timer.number(), effects);
-            case DEADLINE -> giveUp(timer.number(), effects);
+            case RETRY -> outstanding.onTimer(nowNanos, effects);
+            case DEADLINE -> giveUp(timer.number(), InvocationException.Reason.TIMEOUT, effects);
             case READ -> reads.expired(timer.number(), effects).ifPresent(failed -> order(failed, effects));
             case PROOF -> proofs.onTimer(timer.number(), effects);
             case WATCH -> watches.onRetry(timer.number(), effects);
@@ -241,17 +256,27 @@ public final class ClientProtocol {
             effects.add(new ClientEffect.Fail(invoke.ticket(), InvocationException.Reason.OVERLOADED));
             return false;
         }
-        waiting.put(invocation, invoke);
-        startWaiting();
+        waiting.put(invocation, new Waiting(invoke, nowNanos));
+        startWaiting(effects);
         return true;
     }
 
     /** Every invocation goes through the queue, so none overtakes another. Called whenever room may have become free. */
-    private void startWaiting() {
+    private void startWaiting(List<ClientEffect> effects) {
         while (!waiting.isEmpty() && mayStart()) {
-            Map.Entry<Long, ClientEvent.Invoke> next = waiting.pollFirstEntry();
-            start(next.getKey(), next.getValue());
+            Map.Entry<Long, Waiting> next = waiting.firstEntry();
+            if (isStale(next.getValue()) && !isStale(waiting.lastEntry().getValue())) {
+                effects.add(new ClientEffect.StopTimer(deadline(next.getKey())));
+                giveUp(next.getKey(), InvocationException.Reason.OVERLOADED, effects);
+            } else {
+                waiting.pollFirstEntry();
+                start(next.getKey(), next.getValue().invoke());
+            }
         }
+    }
+
+    private boolean isStale(Waiting invocation) {
+        return nowNanos - invocation.sinceNanos() > timeout.toNanos() / 2;
     }
 
     /** Until the session is open, the queue also holds the invocations that would otherwise be under way. */
@@ -305,19 +330,15 @@ public final class ClientProtocol {
         return new ClientTimer(ClientTimer.Kind.DEADLINE, invocation);
     }
 
-    private static ClientTimer retryTimer(long number) {
-        return new ClientTimer(ClientTimer.Kind.RETRY, number);
-    }
-
     // --- requests
 
     /** Replicas take a session's requests up to W_c beyond the last that they executed. */
     private boolean mayStart() {
-        return open && hasRoom();
+        return open && hasRoom() && outstanding.hasRoom();
     }
 
     private boolean hasRoom() {
-        long underWay = outstanding.isEmpty() ? started.size() : lastNumber - outstanding.firstKey() + 1;
+        long underWay = outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
         return underWay < maxOutstanding;
     }
 
@@ -326,14 +347,14 @@ public final class ClientProtocol {
         asked = true;
         Verified<Request> question =
                 sealer.seal(new Request(new RequestId(self, session, RequestId.QUESTION), Bytes.EMPTY));
-        outstanding.put(RequestId.QUESTION, new Outstanding(NO_INVOCATION, NO_INVOCATION, question, retryMillis));
         effects.add(new ClientEffect.SendToAll(question));
-        effects.add(new ClientEffect.StartTimer(retryTimer(RequestId.QUESTION), Duration.ofMillis(retryMillis)));
+        outstanding.add(new Outstanding(NO_INVOCATION, NO_INVOCATION, question), nowNanos, effects);
     }
 
     private void start(long invocation, ClientEvent.Invoke invoke) {
         lastNumber++;
         numberOf.put(invocation, lastNumber);
+        outstanding.reserve(invoke.operation().length());
         RequestId id = new RequestId(self, session, lastNumber);
         started.add(new Started(invocation, invoke.ticket(), new Request(id, invoke.operation(), invoke.kind())));
     }
@@ -348,14 +369,12 @@ public final class ClientProtocol {
     }
 
     private void send(Started invocation, Verified<Request> request, List<ClientEffect> effects) {
-        long number = request.message().id().number();
-        outstanding.put(number, new Outstanding(invocation.invocation(), invocation.ticket(), request, retryMillis));
         // Without a channel to the primary, waiting for the timer would only lose time.
         effects.add(
                 takeSample(effects) || disconnected.contains(view.primary(n))
                         ? new ClientEffect.SendToAll(request)
                         : new ClientEffect.Send(view.primary(n), request));
-        effects.add(new ClientEffect.StartTimer(retryTimer(number), Duration.ofMillis(retryMillis)));
+        outstanding.add(new Outstanding(invocation.invocation(), invocation.ticket(), request), nowNanos, effects);
     }
 
     /** Whether it is time to send a request to all replicas from the start. */
@@ -373,37 +392,25 @@ public final class ClientProtocol {
     private void disconnect(ReplicaId replica, List<ClientEffect> effects) {
         disconnected.add(replica);
         if (replica.equals(view.primary(n))) {
-            outstanding.values().forEach(request -> effects.add(new ClientEffect.SendToAll(request.request)));
+            outstanding.loseAll(nowNanos, effects);
         }
         reads.hopeless(effects).forEach(failed -> order(failed, effects));
         proofs.onChannelChanged(replica, effects);
     }
 
-    private void retry(long number, List<ClientEffect> effects) {
-        Outstanding request = outstanding.get(number);
-        if (request == null) {
-            return;
-        }
-        request.delayMillis = Math.min(2 * request.delayMillis, MAX_BACK_OFF * retryMillis);
-        effects.add(new ClientEffect.SendToAll(request.request));
-        effects.add(new ClientEffect.StartTimer(retryTimer(number), Duration.ofMillis(request.delayMillis)));
-    }
-
-    /** The deadline of an invocation has passed. */
-    private void giveUp(long invocation, List<ClientEffect> effects) {
+    /** Ends an invocation without a result. */
+    private void giveUp(long invocation, InvocationException.Reason reason, List<ClientEffect> effects) {
         proofs.giveUp(invocation, effects);
-        ClientEvent.Invoke neverSent = waiting.remove(invocation);
+        Waiting neverSent = waiting.remove(invocation);
         Long number = numberOf.remove(invocation);
         if (readInvocations.remove(invocation)) {
-            reads.abandoned(invocation)
-                    .ifPresent(
-                            ticket -> effects.add(new ClientEffect.Fail(ticket, InvocationException.Reason.TIMEOUT)));
+            reads.abandoned(invocation).ifPresent(ticket -> effects.add(new ClientEffect.Fail(ticket, reason)));
         } else if (neverSent != null) {
-            effects.add(new ClientEffect.Fail(neverSent.ticket(), InvocationException.Reason.TIMEOUT));
+            effects.add(new ClientEffect.Fail(neverSent.invoke().ticket(), reason));
         } else if (number != null) {
             // The caller is told; the request itself is still sent, since the session's later ones wait for it.
             long ticket = outstanding.get(number).ticket;
-            effects.add(new ClientEffect.Fail(ticket, InvocationException.Reason.TIMEOUT));
+            effects.add(new ClientEffect.Fail(ticket, reason));
         }
     }
 
@@ -419,26 +426,21 @@ public final class ClientProtocol {
             return;
         }
         request.keep(reply);
-        for (Answer answer : List.copyOf(request.replies.values())) {
-            List<Answer> matching = request.matching(answer.digest());
-            if (matching.size() >= replyQuorum) {
-                matching.stream()
-                        .flatMap(other -> other.whole().stream())
-                        .findFirst()
-                        .ifPresentOrElse(
-                                result -> {
-                                    judge(id.number(), answer.digest(), request, effects);
-                                    complete(id.number(), request, result, effects);
-                                },
-                                () -> askForWhole(request, effects));
-                return;
-            }
+        Answer agreed = request.agreed(replyQuorum);
+        if (agreed == null) {
+            return;
+        }
+        if (agreed.whole().isPresent()) {
+            judge(id.number(), agreed.digest(), request, effects);
+            complete(id.number(), request, agreed.whole().get(), effects);
+        } else {
+            askForWhole(request, effects);
         }
     }
 
     /** Enough replicas vouch for a result, but none has sent it in full. If the chosen one cannot, asks them all. */
     private void askForWhole(Outstanding request, List<ClientEffect> effects) {
-        ReplicaId chosen = Reply.chosen(request.request.message().id(), n);
+        ReplicaId chosen = Reply.chosen(request.id(), n);
         boolean saidSomethingElse = request.replies.containsKey(chosen);
         if (!request.askedForWhole && (saidSomethingElse || disconnected.contains(chosen))) {
             request.askedForWhole = true;
@@ -451,6 +453,9 @@ public final class ClientProtocol {
      * replies count as well: otherwise one faulty replica that is quick could keep the client at a dead primary.
      */
     private void believeView(Reply reply) {
+        if (reply.view().compareTo(view) <= 0) {
+            return;
+        }
         views.merge(reply.replica(), reply.view(), (a, b) -> a.compareTo(b) > 0 ? a : b);
         List<View> highestFirst =
                 views.values().stream().sorted(Comparator.reverseOrder()).toList();
@@ -475,9 +480,8 @@ public final class ClientProtocol {
     }
 
     private void complete(long number, Outstanding request, Result result, List<ClientEffect> effects) {
-        outstanding.remove(number);
-        effects.add(new ClientEffect.StopTimer(retryTimer(number)));
-        RequestId id = request.request.message().id();
+        outstanding.remove(request, nowNanos, effects);
+        RequestId id = request.id();
         if (numberOf.remove(request.invocation) != null
                 && !proofs.onResult(request.invocation, id, result, request.replies.keySet(), effects)) {
             effects.add(new ClientEffect.StopTimer(deadline(request.invocation)));
@@ -496,6 +500,6 @@ public final class ClientProtocol {
             session += RequestId.SESSION_STEP;
             ask(effects);
         }
-        startWaiting();
+        startWaiting(effects);
     }
 }

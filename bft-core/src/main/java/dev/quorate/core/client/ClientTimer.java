@@ -3,12 +3,12 @@ package dev.quorate.core.client;
 /**
  * A timer of a client, named by what it was started for.
  *
- * @param number the request, invocation, read or watch, depending on the kind
+ * @param number the invocation, read or watch, depending on the kind
  */
 public record ClientTimer(Kind kind, long number) {
     /** What a client waits for. */
     public enum Kind {
-        /** Time to send the request of that number again. */
+        /** Time to check whether the outstanding requests have to be sent again; number 0. */
         RETRY,
         /** An invocation, counted from 1 in the order of the calls, has taken as long as it may. */
         DEADLINE,

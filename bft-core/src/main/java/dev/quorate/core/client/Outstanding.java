@@ -4,9 +4,8 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.crypto.Digest;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,14 +17,27 @@ final class Outstanding {
     /** At most one of each replica: bounded by n. */
     final Map<ReplicaId, Answer> replies = new TreeMap<>();
 
-    long delayMillis;
+    /** When it was last sent, in nanoseconds. */
+    long sentAt;
+    /** Whether it waits to be sent again. */
+    boolean isLost;
+
+    boolean wasResent;
     boolean askedForWhole;
 
-    Outstanding(long invocation, long ticket, Verified<Request> request, long delayMillis) {
+    Outstanding(long invocation, long ticket, Verified<Request> request) {
         this.invocation = invocation;
         this.ticket = ticket;
         this.request = request;
-        this.delayMillis = delayMillis;
+    }
+
+    RequestId id() {
+        return request.message().id();
+    }
+
+    /** The bytes of its operation. */
+    int size() {
+        return request.message().operation().length();
     }
 
     /** Replaces the request with a newly sealed copy, and forgets the replies. */
@@ -44,9 +56,24 @@ final class Outstanding {
                         before.digest().equals(now.digest()) && now.whole().isEmpty() ? before : now);
     }
 
-    List<Answer> matching(Digest digest) {
-        return replies.values().stream()
-                .filter(answer -> answer.digest().equals(digest))
-                .toList();
+    /** An answer that {@code quorum} replicas have given, with the whole result if any of them sent it. Null if there is none. */
+    Answer agreed(int quorum) {
+        if (replies.size() < quorum) {
+            return null;
+        }
+        for (Answer candidate : replies.values()) {
+            Answer fullest = candidate;
+            int matching = 0;
+            for (Answer answer : replies.values()) {
+                if (answer.digest().equals(candidate.digest())) {
+                    matching++;
+                    fullest = answer.whole().isPresent() ? answer : fullest;
+                }
+            }
+            if (matching >= quorum) {
+                return fullest;
+            }
+        }
+        return null;
     }
 }

@@ -28,30 +28,20 @@ class ClientProtocolTest {
                 .startsTimer(-1, 10_000)
                 .startsTimer(-2, 10_000)
                 .sends(0, 1, "a")
-                .startsTimer(1, 100)
                 .sends(0, 2, "b")
-                .startsTimer(2, 100)
                 .nothingElse();
     }
 
     @Test
     void aRequestGoesToThePrimaryFirst() {
-        client.invokes(11, "a")
-                .startsTimer(-1, 10_000)
-                .sends(0, 1, "a")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.invokes(11, "a").startsTimer(-1, 10_000).sends(0, 1, "a").nothingElse();
     }
 
     @Test
     void aResultCountsWhenTwoReplicasSayTheSame() {
         client.invokes(11, "a").whatever();
         client.replies(1, 1, "A").nothingElse();
-        client.replies(3, 1, "A")
-                .stopsTimer(1)
-                .stopsTimer(-1)
-                .completes(11, "A")
-                .nothingElse();
+        client.replies(3, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
         client.replies(2, 1, "A").nothingElse();
     }
 
@@ -62,11 +52,7 @@ class ClientProtocolTest {
         client.replies(2, 1, "lie").nothingElse();
         client.replies(0, 1, "A").nothingElse();
         client.replies(2, 1, "another lie").nothingElse();
-        client.replies(1, 1, "A")
-                .stopsTimer(1)
-                .stopsTimer(-1)
-                .completes(11, "A")
-                .nothingElse();
+        client.replies(1, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
     }
 
     @Test
@@ -78,7 +64,7 @@ class ClientProtocolTest {
         seven.replies(6, 1, "lie").nothingElse();
         seven.replies(0, 1, "A").nothingElse();
         seven.replies(1, 1, "A").nothingElse();
-        seven.replies(2, 1, "A").stopsTimer(1).stopsTimer(-1).completes(11, "A").nothingElse();
+        seven.replies(2, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
     }
 
     @Test
@@ -109,11 +95,7 @@ class ClientProtocolTest {
         client.replies(1, 1, "old").nothingElse();
         client.replies(1, 1, "A").nothingElse();
         client.replies(2, 1, "old").nothingElse();
-        client.replies(3, 1, "A")
-                .stopsTimer(1)
-                .stopsTimer(-1)
-                .completes(11, "A")
-                .nothingElse();
+        client.replies(3, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
     }
 
     @Test
@@ -148,7 +130,6 @@ class ClientProtocolTest {
         client.repliesTo(0, 0, request, error).nothingElse();
         client.repliesTo(1, 0, request, Result.ok(bytes(""))).nothingElse();
         client.repliesTo(2, 0, request, error)
-                .stopsTimer(1)
                 .stopsTimer(-1)
                 .completes(11, error)
                 .nothingElse();
@@ -171,21 +152,12 @@ class ClientProtocolTest {
     }
 
     @Test
-    void withoutAnAnswerItGoesToAllAgainAndAgainWithBackOff() {
-        client.invokes(11, "a").whatever();
-        for (long delay : new long[] {200, 400, 800, 800, 800}) {
-            client.timerFires(1).sendsToAll(1, "a").startsTimer(1, delay).nothingElse();
-        }
-    }
-
-    @Test
     void aTimerThatFiresLateIsIgnored() {
         client.invokes(11, "a").whatever();
         client.replies(0, 1, "A").nothingElse();
         client.replies(1, 1, "A").whatever();
-        client.timerFires(1).nothingElse();
+        client.retryTimerFires().nothingElse();
         client.timerFires(-1).nothingElse();
-        client.timerFires(99).nothingElse();
         client.timerFires(-99).nothingElse();
     }
 
@@ -195,48 +167,30 @@ class ClientProtocolTest {
         client.invokes(11, "a").whatever();
         client.timerFires(-1).fails(11, Reason.TIMEOUT).nothingElse();
         client.timerFires(-1).nothingElse();
-        client.timerFires(1).sendsToAll(1, "a").startsTimer(1, 200).nothingElse();
+        client.retryTimerFires().sendsToAll(1, "a").nothingElse();
 
-        client.invokes(12, "b")
-                .startsTimer(-2, 10_000)
-                .sends(0, 2, "b")
-                .startsTimer(2, 100)
-                .nothingElse();
+        client.invokes(12, "b").startsTimer(-2, 10_000).sends(0, 2, "b").nothingElse();
         client.replies(0, 1, "A").nothingElse();
-        client.replies(1, 1, "A").stopsTimer(1).nothingElse();
+        client.replies(1, 1, "A").nothingElse();
         client.replies(0, 2, "B").nothingElse();
-        client.replies(1, 2, "B")
-                .stopsTimer(2)
-                .stopsTimer(-2)
-                .completes(12, "B")
-                .nothingElse();
+        client.replies(1, 2, "B").stopsTimer(-2).completes(12, "B").nothingElse();
     }
 
     @Test
     @DisplayName("L3: no more than W_c requests are outstanding, counted from the oldest")
     void l3TheWindowOfASessionIsKept() {
         client.invokes(11, "a").whatever();
-        client.invokes(12, "b")
-                .startsTimer(-2, 10_000)
-                .sends(0, 2, "b")
-                .startsTimer(2, 100)
-                .nothingElse();
+        client.invokes(12, "b").startsTimer(-2, 10_000).sends(0, 2, "b").nothingElse();
         client.invokes(13, "c").startsTimer(-3, 10_000).nothingElse();
 
         // The second completes, but the first does not: the replicas' window has not moved.
         client.replies(0, 2, "B").nothingElse();
-        client.replies(1, 2, "B")
-                .stopsTimer(2)
-                .stopsTimer(-2)
-                .completes(12, "B")
-                .nothingElse();
+        client.replies(1, 2, "B").stopsTimer(-2).completes(12, "B").nothingElse();
         client.replies(0, 1, "A").nothingElse();
         client.replies(1, 1, "A")
-                .stopsTimer(1)
                 .stopsTimer(-1)
                 .completes(11, "A")
                 .sends(0, 3, "c")
-                .startsTimer(3, 100)
                 .nothingElse();
     }
 
@@ -249,7 +203,7 @@ class ClientProtocolTest {
         client.replies(1, 1, "A").whatever();
         client.timerFires(-3).fails(13, Reason.TIMEOUT).nothingElse();
         client.replies(0, 3, "C").nothingElse();
-        client.replies(1, 3, "C").stopsTimer(3).nothingElse();
+        client.replies(1, 3, "C").nothingElse();
     }
 
     @Test
@@ -262,11 +216,9 @@ class ClientProtocolTest {
         client.timerFires(-3).fails(13, Reason.TIMEOUT).nothingElse();
         client.replies(0, 1, "A").nothingElse();
         client.replies(1, 1, "A")
-                .stopsTimer(1)
                 .stopsTimer(-1)
                 .completes(11, "A")
                 .sends(0, 3, "d")
-                .startsTimer(3, 100)
                 .nothingElse();
     }
 
@@ -317,7 +269,7 @@ class ClientProtocolTest {
         client.replies(1, 5, 1, "A").nothingElse();
         client.replies(2, 5, 1, "B").nothingElse();
         assertThat(client.client().view()).isEqualTo(new View(5));
-        client.timerFires(1).sendsToAll(1, "a").startsTimer(1, 200).nothingElse();
+        client.retryTimerFires().sendsToAll(1, "a").nothingElse();
     }
 
     @Test
@@ -338,11 +290,7 @@ class ClientProtocolTest {
                 .startsTimer(-2, 10_000)
                 .startsTimer(-3, 10_000);
 
-        client.sends(0, 1, "a")
-                .startsTimer(1, 100)
-                .sends(0, 2, "b")
-                .startsTimer(2, 100)
-                .nothingElse();
+        client.sends(0, 1, "a").sends(0, 2, "b").nothingElse();
     }
 
     @Test
@@ -354,16 +302,11 @@ class ClientProtocolTest {
                 .sendsToAll(1, "a")
                 .sendsToAll(2, "b")
                 .sends(1, 3, "c")
-                .startsTimer(3, 100)
                 .nothingElse();
 
         client.replies(2, 7, 1, "A").nothingElse();
         assertThat(client.client().view()).isEqualTo(new View(1));
-        client.replies(3, 1, "A")
-                .stopsTimer(1)
-                .stopsTimer(-1)
-                .completes(11, "A")
-                .nothingElse();
+        client.replies(3, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
     }
 
     @Test

@@ -31,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * One client, event by event: {@code client.on(reply(0, 1, "a")).completes(1, "a").nothingElse()}. Client 2 of a
@@ -46,17 +47,27 @@ final class ClientSteps {
     private final Deque<ClientEffect> effects = new ArrayDeque<>();
     private final List<ReplicaId> liars = new ArrayList<>();
     private int sampleTimers;
+    /** Close to an overflow, as {@link System#nanoTime} may be. */
+    private long nanos = Long.MAX_VALUE - Duration.ofMillis(150).toNanos();
+    /** When the retransmission timer fires; empty if it is not running. */
+    private OptionalLong retryAt = OptionalLong.empty();
+
+    private int retryTimers;
 
     /** What it is to use. */
     private long session = SESSION;
 
     private ClientSteps(int replicas, boolean fastReads, ClientParts parts) {
+        this(replicas, fastReads, parts, MAX_OUTSTANDING);
+    }
+
+    private ClientSteps(int replicas, boolean fastReads, ClientParts parts, int maxOutstanding) {
         cluster = TestCluster.of(
                 Protocol.PBFT,
                 replicas,
                 4,
                 Limits.defaults()
-                        .with(Limit.REQUESTS_PER_SESSION, MAX_OUTSTANDING)
+                        .with(Limit.REQUESTS_PER_SESSION, maxOutstanding)
                         .with(Limit.CLIENT_RETRY, 100)
                         .with(Limit.CLIENT_TIMEOUT, 10_000),
                 fastReads);
@@ -80,6 +91,11 @@ final class ClientSteps {
 
     static ClientSteps ofFourReplicas() {
         return new ClientSteps(4, false, new ClientParts()).opened();
+    }
+
+    /** Four replicas, and a session that may have 64 requests outstanding. */
+    static ClientSteps withManyOutstanding() {
+        return new ClientSteps(4, false, new ClientParts(), 64).opened();
     }
 
     /** Four replicas, of which none has said yet that it may use its session. */
@@ -193,12 +209,36 @@ final class ClientSteps {
         return on(new ClientEvent.TimerFired(timer(number)));
     }
 
+    /** Time passes until the retransmission timer fires. */
+    ClientSteps retryTimerFires() {
+        nanos = retryAt.orElseThrow();
+        retryAt = OptionalLong.empty();
+        return on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.RETRY, 0)));
+    }
+
+    /** Time passes, in which the retransmission timer may fire. Only the test fires other timers. */
+    ClientSteps waits(long millis) {
+        long end = nanos + Duration.ofMillis(millis).toNanos();
+        List<ClientEffect> all = new ArrayList<>();
+        while (retryAt.isPresent() && retryAt.getAsLong() - end <= 0) {
+            all.addAll(retryTimerFires().take());
+        }
+        nanos = end;
+        effects.addAll(all);
+        return this;
+    }
+
     ClientSteps on(ClientEvent event) {
         assertThat(effects).as("what the event before led to").isEmpty();
-        effects.addAll(client.handle(event));
+        effects.addAll(client.handle(event, nanos));
         effects.removeIf(effect -> {
             if (effect instanceof ClientEffect.Contradicted lie) {
                 liars.add(lie.replica());
+                return true;
+            }
+            if (effect instanceof ClientEffect.StartTimer start && start.timer().kind() == ClientTimer.Kind.RETRY) {
+                retryAt = OptionalLong.of(nanos + start.delay().toNanos());
+                retryTimers++;
                 return true;
             }
             return false;
@@ -210,11 +250,9 @@ final class ClientSteps {
         return this;
     }
 
-    /** Above 0 the timer of a request's retransmission, below 0 the deadline of an invocation. */
-    private static ClientTimer timer(long number) {
-        return number > 0
-                ? new ClientTimer(ClientTimer.Kind.RETRY, number)
-                : new ClientTimer(ClientTimer.Kind.DEADLINE, -number);
+    /** The deadline of an invocation, whose number is negated to tell it from that of a request. */
+    private static ClientTimer timer(long negated) {
+        return new ClientTimer(ClientTimer.Kind.DEADLINE, -negated);
     }
 
     private static ClientTimer readTimer(long number) {
@@ -229,6 +267,11 @@ final class ClientSteps {
     /** How often the timer for the next sample was started. */
     int sampleTimers() {
         return sampleTimers;
+    }
+
+    /** How often the retransmission timer was started. */
+    int retryTimers() {
+        return retryTimers;
     }
 
     // --- effects, in their order

@@ -40,11 +40,7 @@ class FastReadTest {
     @Test
     void withoutFastReadsAReadIsOrdered() {
         ClientSteps ordering = ClientSteps.ofFourReplicas();
-        ordering.reads(11, "get")
-                .startsTimer(-1, 10_000)
-                .sends(0, 1, "get")
-                .startsTimer(1, 100)
-                .nothingElse();
+        ordering.reads(11, "get").startsTimer(-1, 10_000).sends(0, 1, "get").nothingElse();
     }
 
     /** One faulty and one correct replica gave new, and then old, while a write was incomplete. */
@@ -73,11 +69,7 @@ class FastReadTest {
     @DisplayName("H5 (b), L5 equal results with different stamps do not count: the value came back")
     void l5EqualResultsOfDifferentStatesDoNotCount() {
         a10b(client);
-        client.repliesToRead(1, 1, 12, "7")
-                .stopsReadTimer(1)
-                .sends(0, 1, "get")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.repliesToRead(1, 1, 12, "7").stopsReadTimer(1).sends(0, 1, "get").nothingElse();
         assertFails(FastReadTest::a10b, new ClientParts() {
             @Override
             protected boolean agree(ReadReply one, ReadReply other) {
@@ -104,11 +96,7 @@ class FastReadTest {
     @DisplayName("L5 with fast reads a write is acknowledged by three replicas, one of which every read meets")
     void l5AWriteWaitsForACertificateQuorum() {
         acknowledgement(client);
-        client.replies(2, 1, "ok")
-                .stopsTimer(1)
-                .stopsTimer(-1)
-                .completes(11, "ok")
-                .nothingElse();
+        client.replies(2, 1, "ok").stopsTimer(-1).completes(11, "ok").nothingElse();
         assertFails(FastReadTest::acknowledgement, new ClientParts() {
             @Override
             protected int requestQuorum(QuorumSystem quorums, boolean fastReads) {
@@ -123,12 +111,8 @@ class FastReadTest {
         client.invokes(11, "put").whatever();
         client.replies(1, 1, "ok").nothingElse();
         client.replies(2, 1, "ok").nothingElse();
-        client.timerFires(1).sendsToAll(1, "put").startsTimer(1, 200).nothingElse();
-        client.replies(3, 1, "ok")
-                .stopsTimer(1)
-                .stopsTimer(-1)
-                .completes(11, "ok")
-                .nothingElse();
+        client.retryTimerFires().sendsToAll(1, "put").nothingElse();
+        client.replies(3, 1, "ok").stopsTimer(-1).completes(11, "ok").nothingElse();
     }
 
     @Test
@@ -137,20 +121,12 @@ class FastReadTest {
         client.reads(11, "get").whatever();
         client.repliesToRead(0, 1, 20, "new").nothingElse();
         client.repliesToRead(1, 1, 10, "old").nothingElse();
-        client.readTimerFires(1)
-                .stopsReadTimer(1)
-                .sends(0, 1, "get")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.readTimerFires(1).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
         client.repliesToRead(2, 1, 20, "new").nothingElse();
         for (int replica = 0; replica < 2; replica++) {
             client.replies(replica, 1, "new").nothingElse();
         }
-        client.replies(2, 1, "new")
-                .stopsTimer(1)
-                .stopsTimer(-1)
-                .completes(11, "new")
-                .nothingElse();
+        client.replies(2, 1, "new").stopsTimer(-1).completes(11, "new").nothingElse();
     }
 
     @Test
@@ -158,11 +134,7 @@ class FastReadTest {
         client.reads(11, "get").whatever();
         client.repliesToRead(0, 1, 1, "a").nothingElse();
         client.repliesToRead(1, 1, 2, "b").nothingElse();
-        client.repliesToRead(2, 1, 3, "c")
-                .stopsReadTimer(1)
-                .sends(0, 1, "get")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.repliesToRead(2, 1, 3, "c").stopsReadTimer(1).sends(0, 1, "get").nothingElse();
     }
 
     @Test
@@ -172,7 +144,6 @@ class FastReadTest {
         client.repliesToRead(1, 1, 1, CANNOT_READ)
                 .stopsReadTimer(1)
                 .sends(0, 1, "get")
-                .startsTimer(1, 100)
                 .nothingElse();
     }
 
@@ -194,12 +165,11 @@ class FastReadTest {
     void aReadForWhichTooFewReplicasAreLeftIsOrderedAtOnce() {
         client.reads(11, "get").whatever();
         client.repliesToRead(0, 1, 1, CANNOT_READ).nothingElse();
-        client.loses(3).stopsReadTimer(1).sends(0, 1, "get").startsTimer(1, 100).nothingElse();
+        client.loses(3).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
         client.reads(12, "get").whatever();
         client.repliesToRead(0, 2, 1, CANNOT_READ)
                 .stopsReadTimer(2)
                 .sends(0, 2, "get")
-                .startsTimer(2, 100)
                 .nothingElse();
     }
 
@@ -207,11 +177,7 @@ class FastReadTest {
     void withoutEnoughChannelsAReadIsOrderedFromTheStart() {
         client.loses(2).nothingElse();
         client.loses(3).nothingElse();
-        client.reads(11, "get")
-                .startsTimer(-1, 10_000)
-                .sends(0, 1, "get")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.reads(11, "get").startsTimer(-1, 10_000).sends(0, 1, "get").nothingElse();
         client.regains(3).nothingElse();
         client.reads(12, "get").sendsReadToAll(1, "get").whatever();
     }
@@ -259,11 +225,7 @@ class FastReadTest {
     void moreReadsThanMayBeUnderWayAreOrdered() {
         client.reads(11, "a").whatever();
         client.reads(12, "b").whatever();
-        client.reads(13, "c")
-                .startsTimer(-3, 10_000)
-                .sends(0, 1, "c")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.reads(13, "c").startsTimer(-3, 10_000).sends(0, 1, "c").nothingElse();
     }
 
     @Test
@@ -337,11 +299,7 @@ class FastReadTest {
     void r3AReadOfTheLastEpochIsOrderedInTheNext() {
         client.reads(11, "get").whatever();
 
-        client.epochBegins()
-                .stopsReadTimer(1)
-                .sends(1, 1, "get")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.epochBegins().stopsReadTimer(1).sends(1, 1, "get").nothingElse();
     }
 
     private static void assertFails(Consumer<ClientSteps> history, ClientParts broken) {

@@ -24,7 +24,6 @@ class LargeResultTest {
         // Of request 2 it is replica 1.
         client.replies(1, 2, "LARGE").nothingElse();
         client.repliesByDigest(3, 2, "LARGE")
-                .stopsTimer(2)
                 .stopsTimer(-2)
                 .completes(12, "LARGE")
                 .nothingElse();
@@ -43,7 +42,7 @@ class LargeResultTest {
     void l4TheChosenReplicaIsSilent() {
         client.repliesByDigest(1, 1, "large").nothingElse();
         client.repliesByDigest(2, 1, "large").nothingElse();
-        client.timerFires(1).sendsToAll(1, "a").startsTimer(1, 200).nothingElse();
+        client.retryTimerFires().sendsToAll(1, "a").nothingElse();
         completes(client.replies(2, 1, "large"));
     }
 
@@ -101,6 +100,6 @@ class LargeResultTest {
     }
 
     private static void completes(ClientSteps step) {
-        step.stopsTimer(1).stopsTimer(-1).completes(11, "large").nothingElse();
+        step.stopsTimer(-1).completes(11, "large").nothingElse();
     }
 }

@@ -271,7 +271,7 @@ class PendingProofsTest {
                         new ClientEffect.Fail(5, InvocationException.Reason.TIMEOUT));
         client.timerFires(-2).fails(6, InvocationException.Reason.TIMEOUT).nothingElse();
         assertThat(answers(1, proof())).isEmpty();
-        client.replies(0, 2, "12345678").replies(1, 2, "12345678").stopsTimer(2).nothingElse();
+        client.replies(0, 2, "12345678").replies(1, 2, "12345678").nothingElse();
     }
 
     @Test

@@ -276,7 +276,7 @@ class PendingWatchesTest {
 
     private void on(ClientEvent event) {
         sent.clear();
-        for (ClientEffect effect : client.handle(event)) {
+        for (ClientEffect effect : client.handle(event, 0)) {
             if (effect instanceof ClientEffect.Send send && send.message().message() instanceof Watch watch) {
                 sent.add(watch.kind() + " " + watch.after().value() + " to "
                         + send.to().value());

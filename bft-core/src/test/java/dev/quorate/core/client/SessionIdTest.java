@@ -19,23 +19,11 @@ class SessionIdTest {
     @Test
     void theFirstRequestWaitsForTheAnswerOfEnoughReplicas() {
         ClientSteps client = ClientSteps.beforeItsSessionIsOpen();
-        client.invokes(1, "a")
-                .sendsToAll(QUESTION, "")
-                .startsTimer(QUESTION, 100)
-                .startsTimer(-1, 10_000)
-                .nothingElse();
+        client.invokes(1, "a").sendsToAll(QUESTION, "").startsTimer(-1, 10_000).nothingElse();
         client.mayUse(3, HIGHER + RequestId.SESSION_STEP).nothingElse();
-        client.timerFires(QUESTION)
-                .sendsToAll(QUESTION, "")
-                .startsTimer(QUESTION, 200)
-                .nothingElse();
+        client.retryTimerFires().sendsToAll(QUESTION, "").nothingElse();
         client.mayUse(0, HIGHER).nothingElse();
-        client.mayUse(1, HIGHER)
-                .stopsTimer(QUESTION)
-                .usesSession(HIGHER)
-                .sends(0, 1, "a")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.mayUse(1, HIGHER).usesSession(HIGHER).sends(0, 1, "a").nothingElse();
     }
 
     /**
@@ -53,20 +41,12 @@ class SessionIdTest {
             client.repliesTo(0, 0, new RequestId(SELF, SESSION, number), evicted)
                     .nothingElse();
             client.repliesTo(1, 0, new RequestId(SELF, SESSION, number), evicted)
-                    .stopsTimer(number)
                     .stopsTimer(-number)
                     .completes(number, evicted);
         }
-        client.usesSession(HIGHER)
-                .sendsToAll(QUESTION, "")
-                .startsTimer(QUESTION, 100)
-                .nothingElse();
+        client.usesSession(HIGHER).sendsToAll(QUESTION, "").nothingElse();
         client.mayUse(0, HIGHER).nothingElse();
-        client.mayUse(1, HIGHER)
-                .stopsTimer(QUESTION)
-                .sends(0, 1, "c")
-                .startsTimer(1, 100)
-                .nothingElse();
+        client.mayUse(1, HIGHER).sends(0, 1, "c").nothingElse();
     }
 
     /** The client took no answer to its reads any more: each waited for its timer, and was then ordered. */

@@ -81,7 +81,7 @@ class WatchPositionTest {
     }
 
     private void on(ClientEvent event) {
-        for (ClientEffect effect : client.handle(event)) {
+        for (ClientEffect effect : client.handle(event, 0)) {
             if (effect instanceof ClientEffect.Watched watched) {
                 told.add(watched.changes().position().value());
             }

@@ -222,7 +222,7 @@ public final class ClientDriver {
         }
         List<ClientEffect> wanted;
         try {
-            wanted = core.protocol().handle(event);
+            wanted = core.protocol().handle(event, world.now());
         } catch (RuntimeException e) {
             world.violated(Invariant.SURVIVES_INPUT.violated(client + " throws " + e + " when it handles " + event));
             return;

@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives the state machine of one client. Everything happens on the client's event loop.
  *
- * <p>Whenever a connection opens, all outstanding requests are sent over it, wherever they were sent before: a replica
+ * <p>Whenever a connection opens, all requests in flight are sent over it, wherever they were sent before: a replica
  * that was not connected may have lost the request, and it may have executed it and found nobody to answer to. So the
  * first request of a new client does not wait for a retransmission.
  */
@@ -82,8 +82,6 @@ final class ClientDriver {
     private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
     /** Connections with unflushed frames. */
     private final Set<Connection> unflushed = new LinkedHashSet<>();
-    /** Requests under way, by number. As many as a session may have. */
-    private final Map<Long, Verified<Request>> underWay = new TreeMap<>();
 
     private final Map<ClientTimer, Future<?>> timers = new HashMap<>();
     private final OpenWatches watches = new OpenWatches();
@@ -341,7 +339,7 @@ final class ClientDriver {
     }
 
     private void sendUnderWay(ReplicaId id, Connection connection) {
-        for (Verified<Request> request : underWay.values()) {
+        for (Verified<Request> request : core.protocol().inFlight()) {
             connection.send(request.frame());
         }
         handle(new ClientEvent.Connected(id));
@@ -392,7 +390,7 @@ final class ClientDriver {
 
     private void handle(ClientEvent event) {
         if (closed.isEmpty()) {
-            guard(() -> core.protocol().handle(event).forEach(this::apply));
+            guard(() -> core.protocol().handle(event, System.nanoTime()).forEach(this::apply));
         }
     }
 
@@ -410,20 +408,14 @@ final class ClientDriver {
 
     private void apply(ClientEffect effect) {
         if (effect instanceof ClientEffect.Send send) {
-            keep(send.message());
             send(connections.get(send.to()), send.message());
         } else if (effect instanceof ClientEffect.SendToAll send) {
-            keep(send.message());
             connections.values().forEach(connection -> send(connection, send.message()));
         } else if (effect instanceof ClientEffect.StartTimer start) {
             long nanos = start.delay().toNanos();
             cancel(timers.put(start.timer(), loop.schedule(() -> fired(start.timer()), nanos, TimeUnit.NANOSECONDS)));
         } else if (effect instanceof ClientEffect.StopTimer stop) {
             cancel(timers.remove(stop.timer()));
-            if (stop.timer().kind() == ClientTimer.Kind.RETRY) {
-                // A request has this timer for as long as it is under way.
-                underWay.remove(stop.timer().number());
-            }
         } else if (effect instanceof ClientEffect.Complete complete) {
             complete(complete.ticket(), complete.result());
         } else if (effect instanceof ClientEffect.Watched watched) {
@@ -441,13 +433,6 @@ final class ClientDriver {
                     "{}: {} is faulty: its answer differs from the one that enough others vouch for",
                     core.id(),
                     replica);
-        }
-    }
-
-    /** Reads are not kept: one that gets lost is ordered soon. */
-    private void keep(Verified<? extends ClientMessage> message) {
-        if (message.message() instanceof Request request) {
-            underWay.put(request.id().number(), message.as(Request.class));
         }
     }
 

@@ -95,7 +95,8 @@ final class Failures {
             case NUMBER_TOO_OLD -> "executed so long ago that the reply is not kept any more";
             case TIMEOUT -> "not enough replicas answered in time; it may have been executed, or may yet be";
             case CLOSED -> "the client has been closed";
-            case OVERLOADED -> "too many operations wait in this client already: wait for some to complete";
+            case OVERLOADED ->
+                "too many operations wait in this client, so this one was not sent: offer fewer at a time, or try again later";
         };
     }
 }

@@ -1,0 +1,54 @@
+package dev.quorate.core.client;
+
+/**
+ * Bounds the bytes of operations that a session has in flight, so that excess load waits in the client and not in the replicas.
+ *
+ * <p>This works like LEDBAT (RFC 6817). A request's latency, less the lowest latency so far, is the time that it spent in queues.
+ * The window grows while that time is below a target, and shrinks while it is above. So long links alone do not shrink it.
+ */
+final class CongestionWindow {
+    /** The initial and the smallest window. A session with 64 operations of up to 1 KiB is never held back. */
+    static final int MIN_BYTES = 64 << 10;
+
+    private long bytes = MIN_BYTES;
+    private long inFlight;
+    private long targetNanos;
+    private long baseNanos;
+
+    /** Sets the target, and forgets the lowest latency: the replicas may be in other places now. */
+    void configure(long targetNanos) {
+        this.targetNanos = targetNanos;
+        baseNanos = Long.MAX_VALUE;
+    }
+
+    /** Whether another request may be sent. It may exceed the window, so that a request of any size fits. */
+    boolean hasRoom() {
+        return inFlight < bytes;
+    }
+
+    void onSent(int size) {
+        inFlight += size;
+    }
+
+    /** A request took this long, and was sent only once. Otherwise its latency is ambiguous (Karn's algorithm). */
+    void onMeasured(long latencyNanos) {
+        baseNanos = Math.min(baseNanos, latencyNanos);
+    }
+
+    /** A request in flight has its result. In one round trip, the window doubles or halves at most. */
+    void onResult(int size, long latencyNanos) {
+        long queuedNanos = Math.max(0, latencyNanos - baseNanos);
+        double offTarget = Math.max(-0.5, 1 - (double) queuedNanos / targetNanos);
+        // A window that is hardly used says nothing about a larger one (RFC 7661).
+        if (offTarget < 0 || 2 * inFlight >= bytes) {
+            bytes = Math.max(MIN_BYTES, bytes + (long) (offTarget * size));
+        }
+        inFlight -= size;
+    }
+
+    /** Everything in flight counts as lost. */
+    void onLoss() {
+        bytes = MIN_BYTES;
+        inFlight = 0;
+    }
+}
