@@ -118,12 +118,14 @@ record Bench(
     private BenchResult measure(
             BenchLoad load, Duration before, List<KvClient> clients, BenchMeter meter, Progress progress)
             throws InterruptedException {
-        double firstView = meter.view();
+        double firstView = meter.view().join();
         try (BenchClock clock = new BenchClock()) {
             BenchLoop loop = new BenchLoop(load, senders(clients), clock, before, measured, runs);
             CompletableFuture<Void> end = loop.start();
             BenchSeconds seconds = new BenchSeconds(loop, clock, before, progress);
             List<BenchMeter.Reading> readings = new ArrayList<>();
+            seconds.watchUntil(before);
+            CompletableFuture<Double> warmView = meter.view();
             for (int run = 0; run <= runs; run++) {
                 seconds.watchUntil(before.plus(measured.multipliedBy(run)));
                 readings.add(meter.read(loop));
@@ -135,7 +137,13 @@ record Bench(
                             BenchMeter.Reading.between(readings.get(run), readings.get(run + 1), loop.latencies(run)))
                     .toList();
             return new BenchResult(
-                    load, outcomes, seconds.answered(), loop.failed(), loop.lastFailure(), meter.view() - firstView);
+                    load,
+                    outcomes,
+                    seconds.answered(),
+                    loop.failed(),
+                    loop.lastFailure(),
+                    warmView.join() - firstView,
+                    meter.view().join() - warmView.join());
         }
     }
 }

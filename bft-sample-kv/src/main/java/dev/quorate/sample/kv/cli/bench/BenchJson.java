@@ -22,7 +22,8 @@ final class BenchJson {
                 Locale.ROOT,
                 "{\"protocol\":\"%s\",\"durability\":%s,\"replicas\":%d,\"clients\":%d,\"pipeline\":%d,\"rate\":%s,"
                         + "\"requestBytes\":%d,\"replyBytes\":%d,\"stateMib\":%d,\"entryBytes\":%d,"
-                        + "\"warmupSeconds\":%.3f,\"seconds\":%.3f,\"failed\":%d,\"viewChanges\":%s,"
+                        + "\"warmupSeconds\":%.3f,\"seconds\":%.3f,\"failed\":%d,"
+                        + "\"warmupViewChanges\":%s,\"viewChanges\":%s,"
                         + "%s,\"runs\":[%s],\"perSecond\":%s,\"footprints\":[%s],\"recovery\":%s}",
                 config.protocol().configName(),
                 report.durability()
@@ -39,6 +40,7 @@ final class BenchJson {
                 bench.warmup().toMillis() / 1e3,
                 bench.measured().toMillis() / 1e3,
                 result.failed(),
+                number(0, result.warmupViewChanges()),
                 number(0, result.viewChanges()),
                 figures(result.runs()),
                 result.runs().stream()

@@ -153,6 +153,9 @@ final class BenchLoop {
                 clock.after(due - now, () -> offer(next));
                 return;
             }
+            if (due < measureFrom && now >= measureFrom) {
+                continue; // This process fell behind in the warm-up. Catching up would raise the rate that is measured.
+            }
             running.incrementAndGet();
             send(clients.get((int) (number % clients.size())), due, this::finishOne);
         }

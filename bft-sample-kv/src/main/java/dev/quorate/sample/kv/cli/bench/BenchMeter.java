@@ -91,9 +91,9 @@ final class BenchMeter {
                 traffic());
     }
 
-    /** The number of the replicas' view. Waits for their answers. */
-    double view() {
-        return median(status -> status.view().number()).join();
+    /** Asks the replicas for the number of their view. */
+    CompletableFuture<Double> view() {
+        return median(status -> status.view().number());
     }
 
     private static double cpuMicros(ProcessHandle process) {

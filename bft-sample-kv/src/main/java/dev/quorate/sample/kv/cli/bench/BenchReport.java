@@ -14,6 +14,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What {@code kv bench} prints at its end, for people.
@@ -75,11 +76,12 @@ record BenchReport(ClusterConfig config, Optional<Durability> durability, Bench 
                     + " from them (" + traffic(result, ReplicaTraffic::sentBytes) + " bytes)");
         }
         out.println("failed      " + result.failed());
-        out.println("new views   " + viewChanges(result) + ", warm-up included");
+        out.println("new views   " + count(result.viewChanges()) + ", and " + count(result.warmupViewChanges())
+                + " in the warm-up");
     }
 
-    private static String viewChanges(BenchResult result) {
-        return Double.isNaN(result.viewChanges()) ? "?" : Long.toString(Math.round(result.viewChanges()));
+    private static String count(double number) {
+        return Double.isNaN(number) ? "?" : Long.toString(Math.round(number));
     }
 
     private static String latency(BenchResult result, double percentile) {
@@ -119,6 +121,9 @@ record BenchReport(ClusterConfig config, Optional<Durability> durability, Bench 
                     Spread.digits(result.median(BenchRun::clientCpuMicros)),
                     Spread.digits(result.median(BenchRun::allReplicasCpuMicros))));
         }
+        if (results.get(0).load().rate().isPresent()) {
+            addOverload(results, rows);
+        }
         int[] widths = IntStream.range(0, rows.get(0).size())
                 .map(column -> rows.stream()
                         .mapToInt(row -> row.get(column).length())
@@ -134,6 +139,25 @@ record BenchReport(ClusterConfig config, Optional<Durability> durability, Bench 
         out.println("batch: how many requests were ordered together, on average");
         out.println(
                 "µs: processor time that a request cost, at the clients and at all replicas (? if those run elsewhere)");
+    }
+
+    /** Appends the columns that show how a cluster bears a rate that is too high. */
+    private static void addOverload(List<BenchResult> results, List<List<String>> rows) {
+        append(rows, 0, "offered/s", "refused/s", "failed", "new views");
+        for (int i = 0; i < results.size(); i++) {
+            BenchResult result = results.get(i);
+            append(
+                    rows,
+                    i + 1,
+                    Spread.digits(result.median(BenchRun::offeredPerSecond)),
+                    Spread.digits(result.median(BenchRun::refusedPerSecond)),
+                    Long.toString(result.failed()),
+                    count(result.viewChanges()) + " (" + count(result.warmupViewChanges()) + " in the warm-up)");
+        }
+    }
+
+    private static void append(List<List<String>> rows, int row, String... cells) {
+        rows.set(row, Stream.concat(rows.get(row).stream(), Stream.of(cells)).toList());
     }
 
     /** What local replicas needed, and how one of them recovered. */

@@ -10,7 +10,8 @@ import java.util.function.ToDoubleFunction;
  * @param perSecond how many requests had a result in each second from the start of the load
  * @param failed requests that ended without a result, at any time, except those that were refused
  * @param lastFailure why the last of them did; null if there was none
- * @param viewChanges by how much the view rose, warm-up included; not a number if the replicas did not say
+ * @param warmupViewChanges by how much the view rose in the warm-up; not a number if the replicas did not say
+ * @param viewChanges the same after the warm-up
  */
 record BenchResult(
         BenchLoad load,
@@ -18,6 +19,7 @@ record BenchResult(
         List<Long> perSecond,
         long failed,
         Throwable lastFailure,
+        double warmupViewChanges,
         double viewChanges) {
     /** What is answered of a rate that is kept: nearly all, but for those under way at the start and at the end. */
     private static final double KEPT = 0.95;

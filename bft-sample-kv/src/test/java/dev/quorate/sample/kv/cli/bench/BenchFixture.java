@@ -30,10 +30,10 @@ final class BenchFixture {
 
     static BenchResult clients(int clients, BenchRun... runs) {
         return new BenchResult(
-                new BenchLoad(clients, 1, OptionalInt.empty()), List.of(runs), List.of(10L, 1200L, 30L), 0, null, 1);
+                new BenchLoad(clients, 1, OptionalInt.empty()), List.of(runs), List.of(10L, 1200L, 30L), 0, null, 2, 1);
     }
 
     static BenchResult rate(int rate, BenchRun... runs) {
-        return new BenchResult(new BenchLoad(16, 64, OptionalInt.of(rate)), List.of(runs), List.of(), 0, null, 1);
+        return new BenchResult(new BenchLoad(16, 64, OptionalInt.of(rate)), List.of(runs), List.of(), 0, null, 2, 1);
     }
 }

@@ -128,6 +128,19 @@ class BenchLoopTest {
     }
 
     @Test
+    void whatCouldNotBeOfferedInTheWarmUpIsLeftThere() {
+        Supplier<CompletableFuture<Void>> blocksAtFirst = () -> {
+            time.now = Math.max(time.now, millis(1_000));
+            return CompletableFuture.completedFuture(null);
+        };
+        BenchLoop loop = new BenchLoop(rate(1, 1, 20), List.of(blocksAtFirst), time, SECOND, SECOND, 1);
+        CompletableFuture<Void> end = loop.start();
+        time.runToTheEnd();
+        assertThat(end).isCompleted();
+        assertThat(loop.offered()).isEqualTo(21);
+    }
+
+    @Test
     void theLatenciesOfTheWarmUpAreLeftThere() {
         BenchLoop loop = run(rate(1, 1, 20), SECOND, 10, 1, at -> at < 1_000 ? 500 : 1);
         assertThat(loop.latencies(0).getTotalCount()).isEqualTo(200);

@@ -59,7 +59,7 @@ class BenchReportTest {
                         "CPU         each request 98.0 µs at the clients, 171 + 141 + 140 + 139 µs at the replicas",
                         "messages    each request 18.0 to the replicas (4,200 bytes), 21.0 from them (5,100 bytes)",
                         "failed      0",
-                        "new views   1, warm-up included");
+                        "new views   1, and 2 in the warm-up");
     }
 
     @Test
@@ -69,6 +69,13 @@ class BenchReportTest {
                         "                        requests/s  p50 ms  p90 ms  p99 ms  max ms  batch  client µs  replicas µs",
                         "  1 client                     630    1.43    5.10    5.10    5.10   6.00       98.0          591",
                         "64 clients  3,041 (2,911 to 3,105)    20.4    38.6    38.6    38.6   6.00       98.0          591");
+    }
+
+    @Test
+    void aTableOfRatesShowsWhatWasRefused() throws IOException {
+        List<String> lines = print(1, to -> to.report.print(List.of(rate(900, run(300, 2, 7))), to.out));
+        assertThat(lines.get(2)).endsWith("offered/s  refused/s  failed             new views");
+        assertThat(lines.get(3)).endsWith("900        600       0  1 (2 in the warm-up)");
     }
 
     @Test
