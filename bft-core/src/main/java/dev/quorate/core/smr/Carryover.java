@@ -20,8 +20,16 @@ import java.util.TreeMap;
 public record Carryover(int timeoutDoublings, long uiMillis, List<Pace> paces, SortedMap<Digest, Bytes> chunks) {
     public static final Carryover NONE = new Carryover(0, 0, List.of(), new TreeMap<>());
 
-    /** How many requests a primary ordered in one period, and how long they waited on average. */
-    public record Pace(ReplicaId primary, long requests, double waitMillis) {}
+    /** How many requests a primary ordered in one period, each with its {@link #weight}, and how long they waited on average. */
+    public record Pace(ReplicaId primary, long requests, double waitMillis) {
+        /** Transferring and hashing this many bytes costs about as much as ordering an empty request. */
+        public static final int BYTES_OF_A_REQUEST = 2048;
+
+        /** For how many requests an operation counts. Otherwise a correct primary would look slow when requests become larger. */
+        public static long weight(Bytes operation) {
+            return 1 + operation.length() / BYTES_OF_A_REQUEST;
+        }
+    }
 
     public Carryover {
         paces = List.copyOf(paces);

@@ -13,6 +13,7 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
@@ -134,7 +135,7 @@ public final class Execution {
         return executed;
     }
 
-    /** How many requests were scheduled so far, including those that the replica executes itself. */
+    /** How many requests it has given to the service, each with its {@linkplain Carryover.Pace#weight weight}. */
     public long requestsScheduled() {
         return requestsScheduled;
     }
@@ -194,6 +195,7 @@ public final class Execution {
                         operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size()));
                     }
                     requests.add(id);
+                    requestsScheduled += Carryover.Pace.weight(request.operation());
                     pool.settle(id, sessions.scheduled(id), readings.wallClockMillis());
                     if (id.number() == 1) {
                         pool.dropEvicted(id.client(), sessions);
@@ -211,7 +213,6 @@ public final class Execution {
         }
         scheduled = at;
         history.add(at, batch);
-        requestsScheduled += requests.size();
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
         effects.add(new Effect.Execute(at, operations, epochEnd.migrationAt(at)));

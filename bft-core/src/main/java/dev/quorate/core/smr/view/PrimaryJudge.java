@@ -22,7 +22,7 @@ public final class PrimaryJudge {
      * How far this replica has come.
      *
      * @param scheduled the last position that it has given to its service
-     * @param requests how many requests it has scheduled
+     * @param requests how many requests it has scheduled, each with its {@linkplain Carryover.Pace#weight weight}
      * @param isIdle whether its service has nothing to do, although the window is not used up
      * @param awaited the checkpoint up to which the primary has to fill, such as the end of the epoch; 0 if there is none
      * @param rejoinTicks the longest wait of any REJOIN

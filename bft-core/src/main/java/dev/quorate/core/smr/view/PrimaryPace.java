@@ -14,7 +14,8 @@ import java.util.Optional;
  * <p>A period is slow if it orders fewer than {@value #SHARE_PERCENT} % as many requests as the best period of the last
  * {@code n-f} primaries, <em>and</em> the requests that this replica saw waiting took longer than in that period by more than
  * the same factor. Neither alone says anything: with few clients few requests are ordered, and with many clients all
- * wait. To make the second visible, clients send a few requests to all replicas from the start.
+ * wait. To make the second visible, clients send a few requests to all replicas from the start. A large request
+ * {@linkplain Pace#weight counts as several}.
  *
  * <p>A primary's best period is replaced when it is measured in a later view, and expires when {@code n-f} other primaries have
  * been measured since. So if everything has become slower for good, the correct replicas replace all old periods. But one period
@@ -128,7 +129,8 @@ final class PrimaryPace {
         if (verdict == null) {
             verdict = "it ordered " + period.requests() + " requests in the time in which " + reached.requests()
                     + " have been ordered before, and let them wait " + Math.round(period.waitMillis())
-                    + " ms instead of " + Math.round(reached.waitMillis());
+                    + " ms instead of " + Math.round(reached.waitMillis()) + " (each " + Pace.BYTES_OF_A_REQUEST
+                    + " bytes count as one more request)";
         }
         return Optional.of(verdict);
     }

@@ -73,6 +73,15 @@ class ExecutionTest extends TestParts {
     }
 
     @Test
+    void forThePrimarysPaceALargeRequestCountsAsSeveral() {
+        Request large = new Request(request(0, 1, 1).message().id(), Bytes.wrap(new byte[200 << 10]));
+
+        schedule(batchOf(keys.clientSealer(0).seal(large)));
+
+        assertThat(parts.execution.requestsScheduled()).isEqualTo(101);
+    }
+
+    @Test
     void aRequestThatWasSkippedIsProposedAgain() {
         waits(request(0, 1, 1));
         waits(request(0, 1, 2));
