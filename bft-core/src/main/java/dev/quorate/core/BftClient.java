@@ -14,16 +14,21 @@ import java.util.function.Function;
  * A client of a cluster. Thread-safe.
  *
  * <p>Each client object has a session of its own. Its operations are executed in the order of the calls, each exactly
- * once; as many as {@code requestsPerSession} are under way at a time, and further ones wait their turn.
+ * once; at most {@code requestsPerSession} are under way at a time, and further ones wait their turn. Large operations
+ * also wait while the cluster is slow to answer, so that they do not pile up in the replicas.
  */
 public interface BftClient extends AutoCloseable {
     /**
      * Has the cluster execute an operation.
      *
      * <p>The future completes with the result that at least one correct replica vouches for, or exceptionally with an
-     * {@link InvocationException}: at the latest after {@code clientTimeoutMillis}, and at once, with
-     * {@link InvocationException.Reason#OVERLOADED}, if 64 times {@code requestsPerSession} operations are already
-     * waiting. It completes on a thread of the client, so callbacks have to return quickly.
+     * {@link InvocationException}: at the latest after {@code clientTimeoutMillis}. It completes on a thread of the client,
+     * so callbacks have to return quickly.
+     *
+     * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent. The client refuses it at once if
+     * 64 times {@code requestsPerSession} operations are already waiting. Once an operation has waited in the client for half
+     * its timeout, and until none waits any more, the client also refuses those that have waited for longer than
+     * {@code clientRetryMillis}, in favour of newer ones.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long

@@ -23,7 +23,10 @@ public final class InvocationException extends RuntimeException {
         TIMEOUT(false),
         /** The client was closed. */
         CLOSED(false),
-        /** Too many operations were waiting in this client already; this one was not sent. */
+        /**
+         * This client was given more operations than the cluster can bear, and did not send this one. Lower the load, and try
+         * again later: see {@link BftClient#invoke}.
+         */
         OVERLOADED(false),
         /** The service refused the operation, and {@link #refusal()} says why. */
         REFUSED(true);

@@ -42,9 +42,7 @@ import java.util.TreeSet;
  * <p>Now and then a request goes to all from the start: otherwise the backups could not tell how long a primary lets
  * requests wait.
  *
- * <p>Invocations for which the {@link CongestionWindow} has no room wait in a queue. Under sustained overload, each would leave it
- * just before its deadline, and all work would be wasted. So one that has waited for half its time is refused in favour of one that
- * has not.
+ * <p>Invocations for which the {@link CongestionWindow} has no room {@linkplain WaitingInvocations wait in a queue}.
  */
 public final class ClientProtocol {
     /** How many invocations may wait in the client for each one that may be under way. */
@@ -54,9 +52,6 @@ public final class ClientProtocol {
 
     /** An invocation that has become a request. */
     private record Started(long invocation, long ticket, Request request) {}
-
-    /** An invocation in the queue, and when it came there. */
-    private record Waiting(ClientEvent.Invoke invoke, long sinceNanos) {}
 
     private final ClientId self;
     private final ClientParts parts;
@@ -78,8 +73,7 @@ public final class ClientProtocol {
     private final List<Started> started = new ArrayList<>();
 
     private final OutstandingRequests outstanding = new OutstandingRequests();
-    /** Invocations that wait until they may become requests, in the order in which they came. */
-    private final NavigableMap<Long, Waiting> waiting = new TreeMap<>();
+    private final WaitingInvocations waiting = new WaitingInvocations();
     /** Invocations that are being read, and whose deadlines have not passed. */
     private final Set<Long> readInvocations = new TreeSet<>();
     /** The request number of each started invocation whose deadline has not passed. */
@@ -140,6 +134,7 @@ public final class ClientProtocol {
         sealer = by;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
         outstanding.configure(config.limits());
+        waiting.configure(config.limits());
         timeout = config.limits().period(Limit.CLIENT_TIMEOUT);
         samplePeriod = config.limits().period(Limit.VIEW_TIMEOUT);
     }
@@ -256,7 +251,7 @@ public final class ClientProtocol {
             effects.add(new ClientEffect.Fail(invoke.ticket(), InvocationException.Reason.OVERLOADED));
             return false;
         }
-        waiting.put(invocation, new Waiting(invoke, nowNanos));
+        waiting.add(invocation, invoke, nowNanos);
         startWaiting(effects);
         return true;
     }
@@ -264,19 +259,14 @@ public final class ClientProtocol {
     /** Every invocation goes through the queue, so none overtakes another. Called whenever room may have become free. */
     private void startWaiting(List<ClientEffect> effects) {
         while (!waiting.isEmpty() && mayStart()) {
-            Map.Entry<Long, Waiting> next = waiting.firstEntry();
-            if (isStale(next.getValue()) && !isStale(waiting.lastEntry().getValue())) {
-                effects.add(new ClientEffect.StopTimer(deadline(next.getKey())));
-                giveUp(next.getKey(), InvocationException.Reason.OVERLOADED, effects);
+            long next = waiting.first();
+            if (waiting.shedsFirst(nowNanos)) {
+                effects.add(new ClientEffect.StopTimer(deadline(next)));
+                giveUp(next, InvocationException.Reason.OVERLOADED, effects);
             } else {
-                waiting.pollFirstEntry();
-                start(next.getKey(), next.getValue().invoke());
+                start(next, waiting.remove(next));
             }
         }
-    }
-
-    private boolean isStale(Waiting invocation) {
-        return nowNanos - invocation.sinceNanos() > timeout.toNanos() / 2;
     }
 
     /** Until the session is open, the queue also holds the invocations that would otherwise be under way. */
@@ -401,12 +391,12 @@ public final class ClientProtocol {
     /** Ends an invocation without a result. */
     private void giveUp(long invocation, InvocationException.Reason reason, List<ClientEffect> effects) {
         proofs.giveUp(invocation, effects);
-        Waiting neverSent = waiting.remove(invocation);
+        ClientEvent.Invoke neverSent = waiting.remove(invocation);
         Long number = numberOf.remove(invocation);
         if (readInvocations.remove(invocation)) {
             reads.abandoned(invocation).ifPresent(ticket -> effects.add(new ClientEffect.Fail(ticket, reason)));
         } else if (neverSent != null) {
-            effects.add(new ClientEffect.Fail(neverSent.invoke().ticket(), reason));
+            effects.add(new ClientEffect.Fail(neverSent.ticket(), reason));
         } else if (number != null) {
             // The caller is told; the request itself is still sent, since the session's later ones wait for it.
             long ticket = outstanding.get(number).ticket;

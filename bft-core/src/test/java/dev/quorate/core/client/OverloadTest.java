@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.message.Request;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -154,13 +156,62 @@ class OverloadTest {
         assertThat(roundTrip(90)).isEqualTo(2);
     }
 
+    /** Request 1 fills the window. Invocation 2 has waited for {@code millis} when invocation 3 comes. */
+    private void queueAfter(long millis) {
+        invokesLarge(2).whatever().waits(millis).whatever();
+        client.invokes(3, LARGE).whatever();
+    }
+
     @Test
-    void anInvocationThatHasWaitedForHalfItsTimeIsRefusedInFavourOfOneThatHasNot() {
-        invokesLarge(2).whatever().waits(1).whatever();
-        client.invokes(3, "c").whatever().waits(5_000).whatever();
+    void anInvocationThatHasWaitedForHalfItsTimeIsRefusedInFavourOfANewOne() {
+        queueAfter(5_001);
         answer(1).stopsTimer(-1).completes(1, "A");
-        client.stopsTimer(-2).fails(2, Reason.OVERLOADED).sends(0, 2, "c").nothingElse();
+        client.stopsTimer(-2).fails(2, Reason.OVERLOADED).sends(0, 2, LARGE).nothingElse();
         client.timerFires(-2).nothingElse();
+    }
+
+    @Test
+    void nothingIsRefusedBeforeThat() {
+        queueAfter(5_000);
+        answer(1).stopsTimer(-1).completes(1, "A").sends(0, 2, LARGE);
+    }
+
+    @Test
+    void afterThatTheQueueStaysShortUntilItIsEmpty() {
+        queueAfter(5_001);
+        client.invokesAll(4, LARGE, LARGE, LARGE, LARGE).whatever();
+        answer(1).whatever().waits(60);
+        answer(2).whatever().waits(41);
+        client.invokes(8, LARGE).whatever();
+        answer(3).stopsTimer(-4).completes(4, "A");
+        client.stopsTimer(-7).fails(7, Reason.OVERLOADED).sends(0, 6, LARGE).nothingElse();
+
+        client.invokes(9, LARGE).whatever().waits(101).whatever();
+        client.invokes(10, "new").whatever();
+        answer(4).whatever();
+        answer(5).stopsTimer(-6).completes(6, "A").sends(0, 7, LARGE);
+    }
+
+    /** The cluster answers one request every 40 ms, in the order in which they come, and is offered three. */
+    @Test
+    void atThreeTimesItsCapacityAClusterGetsNothingTwiceAndAnswersInTime() {
+        Deque<Long> inCluster = new ArrayDeque<>();
+        List<Long> latencies = new ArrayList<>();
+        for (int step = 0; step < 300; step++) {
+            client.invokesAll(3L * step, LARGE, LARGE, LARGE);
+            inCluster.addAll(sent());
+            client.waits(40).nothingElse();
+            for (ClientEffect effect : answer(inCluster.remove()).take()) {
+                if (effect instanceof ClientEffect.Complete complete) {
+                    latencies.add(40 * (step + 1 - complete.ticket() / 3));
+                } else if (effect instanceof ClientEffect.Send send) {
+                    inCluster.add(((Request) send.message().message()).id().number());
+                }
+            }
+            assertThat(inCluster).hasSizeBetween(1, 3);
+        }
+        assertThat(latencies).hasSize(300).allMatch(millis -> millis < 6_000);
+        assertThat(latencies.subList(200, 300)).allMatch(millis -> millis <= 240);
     }
 
     @Test

@@ -1,0 +1,62 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The invocations that wait until they may become requests, in the order of the calls. All times are in nanoseconds.
+ *
+ * <p>Under sustained overload, each would leave a plain queue just before its deadline, and all work would be wasted. So this queue
+ * sheds load, like CoDel (RFC 8289). It is overloaded from the moment that an invocation has waited for half its timeout until it is
+ * empty. Meanwhile, invocations that have waited for longer than the retransmission timeout are refused in favour of those that
+ * have not. A single burst has no newer invocations to favour, so it gets its full timeout.
+ */
+final class WaitingInvocations {
+    private record Waiting(ClientEvent.Invoke invoke, long since) {}
+
+    private final NavigableMap<Long, Waiting> byInvocation = new TreeMap<>();
+
+    private long longWait;
+    private long shortWait;
+    private boolean isOverloaded;
+
+    void configure(Limits limits) {
+        longWait = limits.period(Limit.CLIENT_TIMEOUT).toNanos() / 2;
+        shortWait = Math.min(longWait, limits.period(Limit.CLIENT_RETRY).toNanos());
+    }
+
+    int size() {
+        return byInvocation.size();
+    }
+
+    boolean isEmpty() {
+        return byInvocation.isEmpty();
+    }
+
+    void add(long invocation, ClientEvent.Invoke invoke, long now) {
+        isOverloaded &= !isEmpty();
+        byInvocation.put(invocation, new Waiting(invoke, now));
+    }
+
+    /** The invocation whose turn it is. There must be one. */
+    long first() {
+        return byInvocation.firstKey();
+    }
+
+    /** Whether the {@linkplain #first first} invocation has to be refused instead of started. */
+    boolean shedsFirst(long now) {
+        long waited = now - byInvocation.firstEntry().getValue().since();
+        isOverloaded |= waited > longWait;
+        return isOverloaded
+                && waited > shortWait
+                && now - byInvocation.lastEntry().getValue().since() <= shortWait;
+    }
+
+    /** Null if that invocation does not wait. */
+    ClientEvent.Invoke remove(long invocation) {
+        Waiting removed = byInvocation.remove(invocation);
+        return removed == null ? null : removed.invoke();
+    }
+}
