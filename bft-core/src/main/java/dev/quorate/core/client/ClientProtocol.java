@@ -47,6 +47,8 @@ import java.util.TreeSet;
 public final class ClientProtocol {
     /** How many invocations may wait in the client for each one that may be under way. */
     private static final int WAITING_FOR_EACH_OUTSTANDING = 64;
+    /** Invocations leave a long queue in groups of at least this fraction of those that may be under way. */
+    private static final int GROUPS_IN_A_WINDOW = 4;
     /** Placeholder for the invocation and the ticket of a request that the client makes for itself. */
     private static final long NO_INVOCATION = 0;
 
@@ -258,7 +260,12 @@ public final class ClientProtocol {
 
     /** Every invocation goes through the queue, so none overtakes another. Called whenever room may have become free. */
     private void startWaiting(List<ClientEffect> effects) {
-        while (!waiting.isEmpty() && mayStart()) {
+        // Avoids TCP's silly window syndrome: if each result started one request, each would need a signature of its
+        // own.
+        if (!open || room() < Math.min(waiting.size(), maxOutstanding / GROUPS_IN_A_WINDOW)) {
+            return;
+        }
+        while (!waiting.isEmpty() && room() > 0 && outstanding.hasRoom()) {
             long next = waiting.first();
             if (waiting.shedsFirst(nowNanos)) {
                 effects.add(new ClientEffect.StopTimer(deadline(next)));
@@ -322,14 +329,10 @@ public final class ClientProtocol {
 
     // --- requests
 
-    /** Replicas take a session's requests up to W_c beyond the last that they executed. */
-    private boolean mayStart() {
-        return open && hasRoom() && outstanding.hasRoom();
-    }
-
-    private boolean hasRoom() {
+    /** How many more requests may start: replicas take a session's requests up to W_c beyond the last that they executed. */
+    private long room() {
         long underWay = outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
-        return underWay < maxOutstanding;
+        return maxOutstanding - underWay;
     }
 
     /** Asks all replicas which id the session may use. */

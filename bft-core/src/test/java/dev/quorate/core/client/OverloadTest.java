@@ -156,6 +156,19 @@ class OverloadTest {
         assertThat(roundTrip(90)).isEqualTo(2);
     }
 
+    @Test
+    void invocationsLeaveALongQueueInGroupsThatShareASignature() {
+        client.invokesAll(1, Collections.nCopies(64 + 16 + 2, "a").toArray(String[]::new))
+                .whatever();
+        List<Integer> groups = new ArrayList<>();
+        for (int number = 1; number <= 18; number++) {
+            answer(number);
+            groups.add(sent().size());
+        }
+        assertThat(groups.subList(0, 15)).containsOnly(0);
+        assertThat(groups.subList(15, 18)).containsExactly(16, 0, 2);
+    }
+
     /** Request 1 fills the window. Invocation 2 has waited for {@code millis} when invocation 3 comes. */
     private void queueAfter(long millis) {
         invokesLarge(2).whatever().waits(millis).whatever();
