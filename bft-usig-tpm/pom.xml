@@ -27,21 +27,35 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
-    <dependency>
-      <groupId>dev.quorate</groupId>
-      <artifactId>bft-usig-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.quorate</groupId>
-      <artifactId>bft-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Tests make a maker's certificates. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- What only tests need: ./kv neither builds nor downloads it. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!unchecked</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.quorate</groupId>
+          <artifactId>bft-usig-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.quorate</groupId>
+          <artifactId>bft-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- Tests make a maker's certificates. -->
+        <dependency>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>bcpkix-jdk18on</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
