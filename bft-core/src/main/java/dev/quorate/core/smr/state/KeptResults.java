@@ -57,6 +57,9 @@ final class KeptResults {
         private final NavigableMap<Long, NavigableMap<Long, KeptResult>> sessions = new TreeMap<>();
         private final NavigableMap<Long, KeptResult> byOrder = new TreeMap<>();
         private long bytes;
+
+        /** The bytes by which it is sorted among the others; -1 if it is not among them. */
+        private long sortedBy = -1;
         /** Null if it has changed since it was frozen last. */
         private OfClient frozen;
 
@@ -70,7 +73,7 @@ final class KeptResults {
     private final NavigableMap<ClientId, Client> clients = new TreeMap<>();
     /** The clients that have kept results, the largest last. */
     private final NavigableSet<Client> byBytes = new TreeSet<>(
-            Comparator.comparingLong((Client client) -> client.bytes).thenComparing(client -> client.id));
+            Comparator.comparingLong((Client client) -> client.sortedBy).thenComparing(client -> client.id));
 
     private long bytes;
     private long executed;
@@ -100,25 +103,21 @@ final class KeptResults {
     /** The next request has executed. */
     void add(RequestId request, Result result) {
         Client client = clients.computeIfAbsent(request.client(), Client::new);
-        byBytes.remove(client);
-        NavigableMap<Long, KeptResult> ofSession = client.sessions.get(request.session());
-        while (ofSession != null && !ofSession.isEmpty() && ofSession.firstKey() <= request.number() - perSession) {
-            remove(client, request.session(), ofSession.firstKey()); // Several, after the limit was lowered.
+        NavigableMap<Long, KeptResult> ofSession =
+                client.sessions.computeIfAbsent(request.session(), session -> new TreeMap<>());
+        while (!ofSession.isEmpty() && ofSession.firstKey() <= request.number() - perSession) {
+            forget(client, ofSession.pollFirstEntry().getValue()); // Several, after the limit was lowered.
         }
-        remove(client, request.session(), request.number());
         KeptResult kept = new KeptResult(request, executed++, result);
-        client.sessions
-                .computeIfAbsent(request.session(), session -> new TreeMap<>())
-                .put(request.number(), kept);
+        KeptResult replaced = ofSession.put(request.number(), kept);
+        if (replaced != null) {
+            forget(client, replaced);
+        }
         client.byOrder.put(kept.order(), kept);
         count(client, kept, 1);
-        byBytes.add(client);
+        sortAgain(client);
         while (bytes > maxBytes) {
-            Client largest = byBytes.last();
-            byBytes.remove(largest);
-            RequestId oldest = largest.byOrder.firstEntry().getValue().request();
-            remove(largest, oldest.session(), oldest.number());
-            putBack(largest);
+            removeOldest(byBytes.last());
         }
     }
 
@@ -126,12 +125,8 @@ final class KeptResults {
     void removeSession(ClientId of, long session) {
         Client client = clients.get(of);
         if (client != null && client.sessions.containsKey(session)) {
-            byBytes.remove(client);
-            for (KeptResult kept : client.sessions.remove(session).values()) {
-                client.byOrder.remove(kept.order());
-                count(client, kept, -1);
-            }
-            putBack(client);
+            client.sessions.remove(session).values().forEach(kept -> forget(client, kept));
+            sortAgain(client);
         }
     }
 
@@ -144,22 +139,30 @@ final class KeptResults {
         }
     }
 
-    private void remove(Client client, long session, long number) {
-        NavigableMap<Long, KeptResult> ofSession = client.sessions.get(session);
-        KeptResult kept = ofSession == null ? null : ofSession.remove(number);
-        if (kept != null) {
-            client.byOrder.remove(kept.order());
-            count(client, kept, -1);
-            if (ofSession.isEmpty()) {
-                client.sessions.remove(session);
-            }
-        }
+    private void removeOldest(Client client) {
+        KeptResult oldest = client.byOrder.firstEntry().getValue();
+        client.sessions.computeIfPresent(oldest.request().session(), (session, results) -> {
+            results.remove(oldest.request().number());
+            return results.isEmpty() ? null : results;
+        });
+        forget(client, oldest);
+        sortAgain(client);
     }
 
-    private void putBack(Client client) {
+    /** The result has left its session. */
+    private void forget(Client client, KeptResult kept) {
+        client.byOrder.remove(kept.order());
+        count(client, kept, -1);
+    }
+
+    /** Usually a result replaces one of the same size, and the client keeps its place. */
+    private void sortAgain(Client client) {
         if (client.byOrder.isEmpty()) {
+            byBytes.remove(client);
             clients.remove(client.id);
-        } else {
+        } else if (client.sortedBy != client.bytes) {
+            byBytes.remove(client);
+            client.sortedBy = client.bytes;
             byBytes.add(client);
         }
     }
