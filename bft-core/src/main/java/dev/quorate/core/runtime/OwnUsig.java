@@ -229,11 +229,6 @@ final class OwnUsig implements AutoCloseable {
 
     // --- while the replica runs
 
-    /** Whether {@link #certify} needs a thread of its own. */
-    boolean mayBlock() {
-        return mayBlock;
-    }
-
     /** The messages of all earlier UIs are durable by now, so the USIG has room. */
     UniqueIdentifier certify(Digest message) throws IOException {
         confirmIfDue();

@@ -343,11 +343,6 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         store.keep(at, image);
     }
 
-    /** Whether {@link #certify} may wait for a device, and so needs another thread than the protocol's. */
-    public boolean usigMayBlock() {
-        return usig.mayBlock();
-    }
-
     /** Makes the UI that the protocol has asked for. */
     public UniqueIdentifier certify(Effect.Certify wanted) throws IOException {
         return usig.certify(wanted.message());

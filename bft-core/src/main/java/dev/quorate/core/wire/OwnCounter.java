@@ -33,6 +33,11 @@ public final class OwnCounter {
         lastSealed = usig.lastCounter();
     }
 
+    /** Whether the USIG may wait for a device, and so needs another thread than the protocol's. */
+    public boolean mayBlock() {
+        return mayBlock;
+    }
+
     /** Whether the counter survives a crash, so that a message needs a durable {@linkplain Drafts draft} before its UI. */
     public boolean needsDrafts() {
         return isDurable;

@@ -10,7 +10,7 @@ import dev.quorate.transport.thread.TimerQueue;
 import java.io.IOException;
 import java.util.List;
 
-/** Applies the protocol's effects. For the replica thread only, which waits for the store. */
+/** Applies the protocol's effects, and waits for the store meanwhile. For the thread that runs the round. */
 final class EffectApplier {
     /** Small requests can ask for large results again, and each reply that waits holds copies of one. */
     private static final int MOST_REPLY_BYTES = 4 << 20;
@@ -41,16 +41,20 @@ final class EffectApplier {
     private final Handler handler;
     private final EffectQueue effects;
 
+    private final boolean storeMayBlock;
     private long replyBytes;
+    private boolean mayBlock;
 
     EffectApplier(
             ReplicaId self,
             EffectQueue.Store store,
+            boolean storeMayBlock,
             Outgoing outgoing,
             TimerQueue timers,
             ReplicaObserver observer,
             Handler handler) {
         this.self = self;
+        this.storeMayBlock = storeMayBlock;
         this.outgoing = outgoing;
         this.timers = timers;
         this.observer = observer;
@@ -69,12 +73,25 @@ final class EffectApplier {
             if (effect instanceof Effect.SendToClient reply) {
                 replyBytes += reply.reply().frame().length();
             }
+            mayBlock |= mayBlock(effect);
         }
+    }
+
+    private boolean mayBlock(Effect effect) {
+        return isForStoreOnly(effect)
+                ? storeMayBlock
+                : effect instanceof Effect.RenewUsig || effect instanceof Effect.EndEpoch;
+    }
+
+    /** Whether {@link #apply} may have to wait for a disk, a device or a lock. */
+    boolean mayBlock() {
+        return mayBlock;
     }
 
     /** Applies all that waits. */
     void apply() {
         replyBytes = 0;
+        mayBlock = false;
         effects.apply();
         outgoing.flush();
     }

@@ -7,6 +7,7 @@ import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.storage.Durability;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.report.ReplicaReports;
 import dev.quorate.transport.thread.TimerQueue;
@@ -68,8 +69,15 @@ final class EpochRuntime {
                 current, lifecycle.durability(), limits, channels, loop, workers, reports, health, dismissed);
         reports.countSignatures(current.core().validator());
         service.dropWaiting();
+        boolean storeMayBlock = lifecycle.durability().orElse(Durability.MEMORY) != Durability.MEMORY;
         applier = new EffectApplier(
-                current.core().id(), lifecycle, network, timers, reports.observer(), new EffectApplier.Handler() {
+                current.core().id(),
+                lifecycle,
+                storeMayBlock,
+                network,
+                timers,
+                reports.observer(),
+                new EffectApplier.Handler() {
                     @Override
                     public void forService(Effect.ForService work) {
                         service.carryOut(work, results);

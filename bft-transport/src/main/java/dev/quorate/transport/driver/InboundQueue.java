@@ -39,11 +39,6 @@ final class InboundQueue implements Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(InboundQueue.class);
     /** Frames validated before other connections get their turn. */
     private static final int TURN = 32;
-    /**
-     * A signed envelope takes up at least this much: cluster id, type and signature with their tags. Whatever is
-     * shorter is cheap to validate, and not worth handing to another thread.
-     */
-    private static final int SHORTEST_SIGNED = 86;
 
     private static final long TELL_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -52,6 +47,7 @@ final class InboundQueue implements Receiver {
     private final Handovers handovers;
     private final Rejections rejections;
     private final WorkerPool workers;
+    private final ReadPass pass;
     private final ReplicaLoop loop;
     private final Runnable onClosed;
     private final Runnable onDone;
@@ -81,6 +77,7 @@ final class InboundQueue implements Receiver {
             Handovers handovers,
             Rejections rejections,
             WorkerPool workers,
+            ReadPass pass,
             ReplicaLoop loop,
             Runnable onClosed,
             Runnable onDone) {
@@ -89,6 +86,7 @@ final class InboundQueue implements Receiver {
         this.handovers = handovers;
         this.rejections = rejections;
         this.workers = workers;
+        this.pass = pass;
         this.loop = loop;
         this.onClosed = onClosed;
         this.onDone = onDone;
@@ -108,7 +106,7 @@ final class InboundQueue implements Receiver {
         if (isFull()) {
             pause();
         }
-        if (frame.length() < SHORTEST_SIGNED && unvalidatedCount.get() == 0) {
+        if (unvalidatedCount.get() == 0 && pass.takes(frame)) {
             validate(frame);
             return;
         }
@@ -131,6 +129,7 @@ final class InboundQueue implements Receiver {
         int count = Math.min(TURN, unvalidatedCount.get());
         for (int i = 0; i < count; i++) {
             validate(unvalidated.remove());
+            loop.wake();
         }
         if (unvalidatedCount.addAndGet(-count) > 0) {
             submit();
@@ -171,7 +170,7 @@ final class InboundQueue implements Receiver {
         }
         if (validation instanceof Validation.Accepted accepted
                 && isForReplicas(accepted.message().message())) {
-            loop.post(new Work.Received(accepted.message(), this), fromReplica);
+            loop.add(new Work.Received(accepted.message(), this), fromReplica);
             return;
         }
         if (validation instanceof Validation.Rejected rejected) {

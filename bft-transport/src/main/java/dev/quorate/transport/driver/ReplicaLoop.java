@@ -23,16 +23,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the replica thread does in one epoch. It is the only one that touches the protocol.
+ * Runs the protocol of one epoch in rounds, one at a time.
  *
- * <p>It takes all waiting events, has the protocol handle each, and then applies the effects of all of them together:
+ * <p>A round takes all waiting events, has the protocol handle each, and then applies the effects of all of them together:
  * one sync, one flush. Load, not a timer, forms the groups. What other replicas sent goes before what clients sent, but
  * clients get their turn in each round.
+ *
+ * <p>The replica thread runs the rounds. While it sleeps, an event loop that has brought work runs one round itself, which saves
+ * two wake-ups. It leaves effects that may block, and all further rounds, to the replica thread.
  */
 final class ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
@@ -46,6 +50,9 @@ final class ReplicaLoop {
 
     private final Waiter waiter = new Waiter();
 
+    /** Held during a round. Guards the protocol, the timers, and all fields that are not final or volatile. */
+    private final ReentrantLock round = new ReentrantLock();
+
     // Neither needs a bound: see InboundQueue for messages; of everything else there is a constant number at a time.
     private final Queue<Work> urgent = new ConcurrentLinkedQueue<>();
     private final Queue<Work> normal = new ConcurrentLinkedQueue<>();
@@ -57,11 +64,20 @@ final class ReplicaLoop {
     /** Whether the protocol knows what time it is in this round. */
     private boolean clockIsRead;
 
-    private long roundNanos;
+    private long roundNanos = System.nanoTime();
     private long lastStatusNanos = System.nanoTime();
 
     private Outgoing outgoing;
     private EffectApplier applier;
+
+    /** When the replica thread wakes up by itself. */
+    private long wakeUpNanos;
+
+    /** Whether the last round's effects wait for the replica thread. */
+    private volatile boolean hasEffects;
+
+    /** What a round on another thread has thrown; null if none has. */
+    private Throwable failure;
 
     private volatile boolean stopping;
 
@@ -76,10 +92,46 @@ final class ReplicaLoop {
         this.lastStatus = protocol.status();
     }
 
-    /** Has the replica thread do something, unless the loop has stopped. On any thread. */
+    /** Has a round do something, unless the loop has stopped. On any thread. */
     void post(Work work, boolean beforeClients) {
+        add(work, beforeClients);
+        wake();
+    }
+
+    /** The same for a caller that goes on to {@link #wake} or {@link #runRoundOrWake}. */
+    void add(Work work, boolean beforeClients) {
         (beforeClients ? urgent : normal).add(work);
+    }
+
+    /** Has the replica thread take the waiting work. On any thread. */
+    void wake() {
         waiter.signal();
+    }
+
+    /** Runs a round on the calling thread, unless one is under way. Never blocks, and never throws. */
+    void runRoundOrWake() {
+        if (!round.tryLock()) {
+            wake();
+            return;
+        }
+        boolean isDone = false;
+        try {
+            if (applier != null && !stopping && !hasEffects) {
+                handleWork();
+                if (!applier.mayBlock()) {
+                    applyEffects();
+                }
+                isDone = nextWakeUp() - wakeUpNanos >= 0;
+            }
+        } catch (RuntimeException | Error e) {
+            failure = e;
+            stopping = true;
+        } finally {
+            round.unlock();
+        }
+        if (!isDone || hasWork()) {
+            wake();
+        }
     }
 
     /** Has {@link #run} return soon. On any thread. */
@@ -116,22 +168,63 @@ final class ReplicaLoop {
      * @throws HaltException if the protocol finds its own state wrong
      */
     void run(Supplier<Event.Recovered> first, EffectApplier effectApplier, Outgoing channels) {
-        applier = effectApplier;
-        outgoing = channels;
+        round.lock();
         try {
+            applier = effectApplier;
+            outgoing = channels;
             give(first.get());
             give(new Event.Started(newSecret()));
             applyEffects();
             while (!stopping) {
-                runRound();
+                handleWork();
+                applyEffects();
+                awaitWork();
+            }
+            rethrowFailure();
+            if (hasEffects) {
+                applyEffects();
             }
         } finally {
             stopping = true;
+            round.unlock();
             answerQueries();
         }
     }
 
-    private void runRound() {
+    private void rethrowFailure() {
+        if (failure instanceof RuntimeException e) {
+            throw e;
+        } else if (failure instanceof Error e) {
+            throw e;
+        }
+    }
+
+    /** Other threads may run rounds meanwhile. */
+    private void awaitWork() {
+        if (hasWork()) {
+            return;
+        }
+        long until = nextWakeUp();
+        wakeUpNanos = until;
+        round.unlock();
+        try {
+            waiter.await(until - System.nanoTime(), this::hasWork);
+        } finally {
+            round.lock();
+        }
+    }
+
+    private boolean hasWork() {
+        return stopping || hasEffects || !urgent.isEmpty() || !normal.isEmpty();
+    }
+
+    private long nextWakeUp() {
+        long now = System.nanoTime();
+        return now + timers.nanosToNext(now, LONGEST_WAIT_NANOS);
+    }
+
+    /** The first half of a round. */
+    private void handleWork() {
         clockIsRead = false;
         roundNanos = System.nanoTime();
         boolean busy = takeWork();
@@ -139,15 +232,7 @@ final class ReplicaLoop {
         if (busy) {
             // At the end of each round, even if something came meanwhile: under load it always does.
             handle(new Event.Drained(System.currentTimeMillis()));
-            applyEffects();
-        }
-        if (roundNanos - lastStatusNanos > STATUS_PERIOD_NANOS) {
-            updateStatus();
-        }
-        if (!busy) {
-            waiter.await(
-                    timers.nanosToNext(System.nanoTime(), LONGEST_WAIT_NANOS),
-                    () -> stopping || !urgent.isEmpty() || !normal.isEmpty());
+            hasEffects = true;
         }
     }
 
@@ -238,9 +323,13 @@ final class ReplicaLoop {
     }
 
     private void applyEffects() {
+        hasEffects = false;
         applier.apply();
         whenApplied.forEach(Runnable::run);
         whenApplied.clear();
+        if (roundNanos - lastStatusNanos > STATUS_PERIOD_NANOS) {
+            updateStatus();
+        }
     }
 
     /** Answers the queued queries, so that no caller waits for a thread that has ended. */

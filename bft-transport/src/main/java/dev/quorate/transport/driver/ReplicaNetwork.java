@@ -11,6 +11,7 @@ import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.storage.Durability;
+import dev.quorate.core.wire.OwnCounter;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.Acceptor;
@@ -26,12 +27,15 @@ import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.report.ReplicaReports;
 import dev.quorate.transport.thread.WorkerPool;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
@@ -50,6 +54,8 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     private final Handovers handovers;
     private final ReplicaLoop loop;
     private final WorkerPool workers;
+    private final Map<EventLoop, ReadPass> passes = new ConcurrentHashMap<>();
+    private final boolean validationMayBlock;
     private final Rejections rejections;
     private final ReplicaReports reports;
     private final HealthWatch health;
@@ -91,6 +97,9 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
         this.handovers = current.membership().handovers();
         this.loop = loop;
         this.workers = workers;
+        // A USIG that may wait when it makes a UI may also wait when it verifies one.
+        this.validationMayBlock = config.usig().isPresent()
+                && core.sealer().counter().map(OwnCounter::mayBlock).orElse(true);
         this.reports = reports;
         this.health = health;
         this.epoch = config.epoch().code();
@@ -255,7 +264,10 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     }
 
     private Receiver receiver(Connection connection, Runnable onClosed, Runnable onDone) {
-        return new InboundQueue(connection, core.validator(), handovers, rejections, workers, loop, onClosed, onDone);
+        ReadPass pass =
+                passes.computeIfAbsent(connection.eventLoop(), its -> new ReadPass(its, loop, validationMayBlock));
+        return new InboundQueue(
+                connection, core.validator(), handovers, rejections, workers, pass, loop, onClosed, onDone);
     }
 
     // --- on the replica thread

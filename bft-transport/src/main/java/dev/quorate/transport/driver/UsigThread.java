@@ -39,8 +39,8 @@ final class UsigThread {
 
     /** @param answer gets the UI, on this thread or another one */
     void certify(Effect.Certify wanted, Consumer<Event> answer) {
-        Executor executor = lifecycle.usigMayBlock() ? thread : Runnable::run;
         OwnCounter counter = lifecycle.current().core().sealer().counter().orElseThrow();
+        Executor executor = counter.mayBlock() ? thread : Runnable::run;
         executor.execute(() -> {
             long began = System.nanoTime();
             dueNanos = OptionalLong.of(began + counter.expectedUiTime().toNanos());

@@ -63,7 +63,7 @@ class EffectApplierTest {
             }
         };
         Rest rest = new Rest();
-        applier = new EffectApplier(new ReplicaId(0), rest, new Recorder(), timers, observer, rest);
+        applier = new EffectApplier(new ReplicaId(0), rest, true, new Recorder(), timers, observer, rest);
     }
 
     private void apply(Effect... effects) {
