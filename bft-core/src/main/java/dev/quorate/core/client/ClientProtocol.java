@@ -329,7 +329,7 @@ public final class ClientProtocol {
 
     // --- requests
 
-    /** How many more requests may start: replicas take a session's requests up to W_c beyond the last that they executed. */
+    /** How many more requests may start: replicas keep the results of a session's last W_c requests. */
     private long room() {
         long underWay = outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
         return maxOutstanding - underWay;

@@ -25,7 +25,7 @@ public record MemoryBounds(
     public static MemoryBounds of(ClusterConfig config) {
         Limits limits = config.limits();
         long window = limits.get(Limit.WINDOW);
-        long requestsPerClient = (long) limits.get(Limit.SESSIONS_PER_CLIENT) * limits.get(Limit.REQUESTS_PER_SESSION);
+        long requestsPerClient = 2L * limits.get(Limit.SESSIONS_PER_CLIENT) * limits.get(Limit.REQUESTS_PER_SESSION);
         long sections = (window + limits.sectionPositions() - 1) / limits.sectionPositions();
         return new MemoryBounds(
                 window,

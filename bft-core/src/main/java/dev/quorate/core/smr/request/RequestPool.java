@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * The requests that wait to be ordered or executed. Sessions take turns, so that no client waits behind another's
  * flood, and a session's requests leave in the order of their numbers.
  *
- * <p>Bounds: {@code S_c} sessions for each client, {@code W_c} requests for each session beyond what it has executed,
+ * <p>Bounds: {@code S_c} sessions for each client, {@code 2 W_c} requests for each session beyond what it has executed,
  * and the bytes of {@link Limits#pendingBytesPerClient()} and {@link Limits#pendingBytes()}. A session's next request
  * always fits into its client's share: requests that cannot be ordered yet are dropped for it. When all clients
  * together have too much, <i>blocked</i> sessions, whose next request is missing, go first. After them, the client with
@@ -50,7 +50,9 @@ public final class RequestPool {
     }
 
     private final int sessionsPerClient;
+    /** Twice the client's window, which moves on with the results of replicas that may be ahead of this one. */
     private final int requestsPerSession;
+
     private final long bytesPerClient;
     private final long maxBytes;
     private final NavigableMap<Key, PendingSession> sessions = new TreeMap<>();
@@ -82,7 +84,7 @@ public final class RequestPool {
 
     public RequestPool(Limits limits) {
         this.sessionsPerClient = limits.get(Limit.SESSIONS_PER_CLIENT);
-        this.requestsPerSession = limits.get(Limit.REQUESTS_PER_SESSION);
+        this.requestsPerSession = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
         this.bytesPerClient = limits.pendingBytesPerClient();
         this.maxBytes = limits.pendingBytes();
     }

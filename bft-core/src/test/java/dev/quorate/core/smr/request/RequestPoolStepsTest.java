@@ -40,7 +40,7 @@ class RequestPoolStepsTest extends TestParts {
 
     @Test
     void l3OnlyNumbersInTheWindowOfTheirSessionAreTaken() {
-        assertThat(LongStream.of(5, 6, 7, 8).mapToObj(number -> pool.offer(request(0, 1, number), 5, 0)))
+        assertThat(LongStream.of(5, 6, 9, 10).mapToObj(number -> pool.offer(request(0, 1, number), 5, 0)))
                 .containsExactly(Offer.REFUSED, Offer.ADDED, Offer.ADDED, Offer.REFUSED);
     }
 

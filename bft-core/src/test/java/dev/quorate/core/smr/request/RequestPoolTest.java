@@ -47,6 +47,15 @@ class RequestPoolTest {
     }
 
     @Test
+    @DisplayName("a client whose results came from faster replicas has its whole next window taken, and no more")
+    void takesTwoWindowsOfASession() {
+        for (int number = 1; number <= 6; number++) {
+            assertThat(offer(0, 1, number)).isEqualTo(ADDED);
+        }
+        assertThat(offer(0, 1, 7)).isEqualTo(REFUSED);
+    }
+
+    @Test
     void aBatchStopsAtItsLimits() {
         for (int client = 0; client < 4; client++) {
             offer(client, 1, 1);
@@ -81,8 +90,8 @@ class RequestPoolTest {
     @Test
     @DisplayName("L3 a client holds no more than its quota")
     void l3AClientHoldsNoMoreThanItsQuota() {
-        assertThat(offer(0, 1, 3)).isEqualTo(ADDED);
-        assertThat(offer(0, 1, 4)).isEqualTo(REFUSED);
+        assertThat(offer(0, 1, 6)).isEqualTo(ADDED);
+        assertThat(offer(0, 1, 7)).isEqualTo(REFUSED);
         assertThat(offer(0, 1, Long.MAX_VALUE)).isEqualTo(REFUSED);
         assertThat(offer(0, 1, 1)).isEqualTo(ADDED);
         assertThat(offer(0, 2, 1)).isEqualTo(ADDED);
