@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A replica in a process of its own, which ends when this process ends, however that may be. */
@@ -29,12 +31,23 @@ public final class ReplicaProcess {
 
     /** Java options for replicas that should start quickly. */
     public static final List<String> QUICK_START = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
     /**
-     * Java options for replicas that should be fast in the long run. Java's own limits for inlining make the optimising compiler
-     * work for a minute; with these it is done after 20 s, and its code is as fast. The {@code kv} script has them, too.
+     * Java's own limits for inlining make the optimising compiler work for a minute; with these it is done after 20 s, and its code
+     * is as fast.
      */
-    public static final List<String> FULL_SPEED =
+    static final List<String> LESS_INLINING =
             List.of("-XX:MaxInlineLevel=4", "-XX:InlineSmallCode=500", "-XX:FreqInlineSize=80");
+
+    /** A heap that starts small and grows with the state. */
+    static final List<String> SMALL_HEAP =
+            List.of("-XX:+UseSerialGC", "-XX:InitialRAMPercentage=0", "-Xmn32m", "-XX:+UseTransparentHugePages");
+
+    /** A user's options that go before {@link #SMALL_HEAP}. Java refuses to start with two collectors. */
+    static final Pattern CHOSEN_HEAP = Pattern.compile("-XX:[+-]Use[A-Za-z0-9]*GC|-Xm[sn]|-XX:InitialRAMPercentage");
+
+    /** Java options for replicas that should be fast in the long run, as in the {@code kv} script. */
+    public static final List<String> FULL_SPEED = fullSpeed(System.getenv());
 
     /** Java options that native signatures need, as in the {@code kv} script. */
     private static final List<String> NATIVE = List.of(
@@ -60,6 +73,15 @@ public final class ReplicaProcess {
         this.id = id;
         this.log = log;
         this.process = process;
+    }
+
+    static List<String> fullSpeed(Map<String, String> environment) {
+        boolean isChosen = Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+                .anyMatch(name ->
+                        CHOSEN_HEAP.matcher(environment.getOrDefault(name, "")).find());
+        return isChosen
+                ? LESS_INLINING
+                : Stream.concat(LESS_INLINING.stream(), SMALL_HEAP.stream()).toList();
     }
 
     /** Starts {@code kv replica} with the Java and the class path of this process; its output goes to {@code log}. */
