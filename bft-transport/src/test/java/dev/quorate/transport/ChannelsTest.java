@@ -191,8 +191,10 @@ class ChannelsTest {
         CountDownLatch gate = new CountDownLatch(1);
         AtomicInteger handled = new AtomicInteger();
         FakeProtocol protocol = new FakeProtocol(event -> {
-            if (event instanceof Event.Received && handled.getAndIncrement() == 0) {
+            if (event instanceof Event.Started) { // On the replica thread: a later round may run on an event loop.
                 awaitGate(gate);
+            } else if (event instanceof Event.Received) {
+                handled.incrementAndGet();
             }
             return List.of();
         });

@@ -32,7 +32,7 @@ class ReconnectingPeersTest {
 
     private final CountDownLatch gate = new CountDownLatch(1);
     private final FakeProtocol protocol = new FakeProtocol(event -> {
-        if (event instanceof Event.Received) {
+        if (event instanceof Event.Started) { // On the replica thread: a later round may run on an event loop.
             awaitGate();
         }
         return List.of();
