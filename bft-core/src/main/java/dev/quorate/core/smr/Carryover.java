@@ -27,7 +27,7 @@ public record Carryover(int timeoutDoublings, long uiMillis, List<Pace> paces, S
 
         /** For how many requests an operation counts. Otherwise a correct primary would look slow when requests become larger. */
         public static long weight(Bytes operation) {
-            return 1 + operation.length() / BYTES_OF_A_REQUEST;
+            return 1L + operation.length() / BYTES_OF_A_REQUEST;
         }
     }
 
