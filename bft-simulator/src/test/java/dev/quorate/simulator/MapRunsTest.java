@@ -54,19 +54,20 @@ final class MapRunsTest {
 
     /** The first seed of a small and short run that fits. */
     private static long seed(Simulation simulation, Predicate<RunPlan> fits) {
-        return LongStream.range(0, 20_000)
-                .filter(seed -> {
-                    RunPlan plan = simulation.plan(seed);
-                    return plan.replicas() <= 4
-                            && plan.clients().size() == 1
-                            && plan.byzantineClients() == 0
-                            && plan.changes().isEmpty()
-                            && !plan.hasStrategies()
-                            && plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 2
-                            && fits.test(plan);
-                })
-                .findFirst()
-                .orElseThrow();
+        return seeds(simulation, fits).findFirst().orElseThrow();
+    }
+
+    private static LongStream seeds(Simulation simulation, Predicate<RunPlan> fits) {
+        return LongStream.range(0, 20_000).filter(seed -> {
+            RunPlan plan = simulation.plan(seed);
+            return plan.replicas() <= 4
+                    && plan.clients().size() == 1
+                    && plan.byzantineClients() == 0
+                    && plan.changes().isEmpty()
+                    && !plan.hasStrategies()
+                    && plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 2
+                    && fits.test(plan);
+        });
     }
 
     private static boolean has(RunPlan plan, Fault.Kind kind) {
@@ -130,7 +131,7 @@ final class MapRunsTest {
     @EnumSource
     void aDamagedMapIsRepairedAlikeEachTime(Protocol protocol) {
         Simulation simulation = Simulation.ofRegisters().onMap().protocol(protocol);
-        long seed = seed(
+        LongStream damaging = seeds(
                 simulation,
                 plan -> plan.faults().stream()
                         .anyMatch(fault -> fault.kind() == Fault.Kind.DAMAGED_MAP
@@ -139,9 +140,15 @@ final class MapRunsTest {
                                         .isPresent()
                                 && List.of(MapDamage.values()).get(fault.strength() - 1) == MapDamage.CORRUPT_FILES));
 
-        SimulationResult result = simulation.run(seed).requireHolds();
+        // A run may end before the damage strikes, or before it is noticed.
+        long seed = damaging.limit(8)
+                .filter(each ->
+                        simulation.run(each).requireHolds().coverage().of(Situation.MAP_REPAIRED.description()) > 0)
+                .findFirst()
+                .orElseThrow();
 
-        assertThat(result.coverage().of(Situation.MAP_REPAIRED.description())).isPositive();
+        SimulationResult result = simulation.run(seed);
+
         assertThat(result.replay()).contains("--map");
         assertThat(simulation.run(seed).digest()).isEqualTo(result.digest());
     }

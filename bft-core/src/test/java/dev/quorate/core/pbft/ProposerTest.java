@@ -151,7 +151,7 @@ class ProposerTest {
     void l3ARequestBeyondItsSessionsWindowIsRejectedAndOneInTheServiceIgnored() {
         Verified<Request> request = primary.request(0, 1, "a");
 
-        primary.on(primary.request(0, 65, "a"))
+        primary.on(primary.request(0, 129, "a"))
                 .rejects(RejectionReason.QUOTA_EXCEEDED)
                 .nothingElse();
         primary.on(request)

@@ -118,7 +118,7 @@ class BoundedMemoryCheckerTest {
         assertThat(MemoryBounds.of(config))
                 .isEqualTo(new MemoryBounds(
                         8,
-                        2 * 3 * 5,
+                        2 * 3 * 2 * 5,
                         limits.pendingBytes(),
                         2 * (limits.sectionBytes() + (4 << 20)),
                         OptionalLong.of(3L * limits.maxProposalBytes())));
