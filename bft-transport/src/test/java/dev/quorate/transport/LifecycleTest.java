@@ -15,6 +15,8 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -32,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
@@ -161,6 +164,29 @@ class LifecycleTest {
                     .untilAsserted(() -> assertThatThrownBy(
                                     () -> TestPeer.plain(cluster.port(1)).close())
                             .isInstanceOf(ConnectException.class));
+        }
+    }
+
+    /** On an event loop it would stop the channels while it waits, and {@link Replica#close} would wait for itself. */
+    @Test
+    void anObserverIsCalledOnTheReplicaThreadAndMayCloseItsReplica() throws Exception {
+        CompletableFuture<Replica> started = new CompletableFuture<>();
+        CompletableFuture<String> closedBy = new CompletableFuture<>();
+        ReplicaObserver observer = new ReplicaObserver() {
+            @Override
+            public void handled(ReplicaId self, Event event) {
+                if (event instanceof Event.Received) {
+                    started.join().close();
+                    closedBy.complete(Thread.currentThread().getName());
+                }
+            }
+        };
+        Request request = new Request(new RequestId(new ClientId(0), 1, 1), Bytes.EMPTY);
+        try (NettyReplica replica = ReplicaRig.start(cluster, 1, new FakeProtocol(), observer);
+                TestPeer client = TestPeer.member(cluster, cluster.port(1), cluster.client(0), 1)) {
+            started.complete(replica);
+            client.send(cluster.clientSealer(0).seal(request).frame());
+            assertThat(closedBy.get()).isEqualTo("quorate-replica-1");
         }
     }
 

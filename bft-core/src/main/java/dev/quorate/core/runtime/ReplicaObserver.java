@@ -8,8 +8,8 @@ import dev.quorate.core.smr.Event;
  * Observes every event that enters a replica's state machine, and every effect that is applied: for recorders, tests
  * and debugging. An application wants a {@link dev.quorate.core.ReplicaListener} instead.
  *
- * <p>The calls for one replica come one at a time, in the order in which things happen, on whichever thread drives it
- * then. A slow observer slows down the replica and its connections. An exception from a call is logged once and has no other consequence. One
+ * <p>All calls for one replica come from one thread, the one that drives it, and in the order in which things happen: a
+ * slow observer slows the replica down. An exception from a call is logged once and has no other consequence. One
  * observer may serve several replicas of a process; then calls for different replicas come at the same time.
  */
 public interface ReplicaObserver {

@@ -11,6 +11,7 @@ import dev.quorate.core.storage.Durability;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.report.ReplicaReports;
 import dev.quorate.transport.thread.TimerQueue;
+import dev.quorate.transport.thread.Waiter;
 import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
 import java.util.Optional;
@@ -63,7 +64,7 @@ final class EpochRuntime {
         this.lifecycle = lifecycle;
         current = lifecycle.current();
         TimerQueue timers = new TimerQueue();
-        loop = new ReplicaLoop(current.core(), timers, reports.observer(), health);
+        loop = new ReplicaLoop(new Rounds(current.core(), timers, reports.observer(), health), new Waiter());
         results = new ResultFlow(work -> loop.post(work, true));
         network = new ReplicaNetwork(
                 current, lifecycle.durability(), limits, channels, loop, workers, reports, health, dismissed);

@@ -10,29 +10,29 @@ import java.util.concurrent.TimeUnit;
  * one event loop.
  */
 final class ReadPass {
-    /** A larger frame may hold a hundred signatures. */
+    /** Bounds how long one frame can take: a proposal of this size holds up to about 170 signatures. */
     private static final int LARGEST_FRAME_BYTES = 16 << 10;
 
-    private static final long BUDGET_NANOS = TimeUnit.MICROSECONDS.toNanos(Long.getLong("x.budget", 1000));
+    private static final long BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventLoop eventLoop;
     private final ReplicaLoop loop;
-    private final boolean validationMayBlock;
+    private final boolean mayBlock;
     private final Runnable end = this::end;
 
     private boolean hasBegun;
     private long beganNanos;
 
-    /** @param validationMayBlock whether verifying a UI may wait for a device or another process */
-    ReadPass(EventLoop eventLoop, ReplicaLoop loop, boolean validationMayBlock) {
+    /** @param mayBlock whether validating or handling any message may block; then the event loop takes no frame */
+    ReadPass(EventLoop eventLoop, ReplicaLoop loop, boolean mayBlock) {
         this.eventLoop = eventLoop;
         this.loop = loop;
-        this.validationMayBlock = validationMayBlock;
+        this.mayBlock = mayBlock;
     }
 
     /** Whether the event loop validates this frame itself. If so, it need not wake the replica thread for it. */
     boolean takes(Bytes frame) {
-        if (validationMayBlock || frame.length() > LARGEST_FRAME_BYTES) {
+        if (mayBlock || frame.length() > LARGEST_FRAME_BYTES) {
             return false;
         }
         if (hasBegun) {

@@ -55,7 +55,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     private final ReplicaLoop loop;
     private final WorkerPool workers;
     private final Map<EventLoop, ReadPass> passes = new ConcurrentHashMap<>();
-    private final boolean validationMayBlock;
+    private final boolean messagesMayBlock;
     private final Rejections rejections;
     private final ReplicaReports reports;
     private final HealthWatch health;
@@ -98,8 +98,9 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
         this.loop = loop;
         this.workers = workers;
         // A USIG that may wait when it makes a UI may also wait when it verifies one.
-        this.validationMayBlock = config.usig().isPresent()
+        boolean usigMayBlock = config.usig().isPresent()
                 && core.sealer().counter().map(OwnCounter::mayBlock).orElse(true);
+        this.messagesMayBlock = usigMayBlock || reports.isObserved();
         this.reports = reports;
         this.health = health;
         this.epoch = config.epoch().code();
@@ -265,7 +266,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
 
     private Receiver receiver(Connection connection, Runnable onClosed, Runnable onDone) {
         ReadPass pass =
-                passes.computeIfAbsent(connection.eventLoop(), its -> new ReadPass(its, loop, validationMayBlock));
+                passes.computeIfAbsent(connection.eventLoop(), its -> new ReadPass(its, loop, messagesMayBlock));
         return new InboundQueue(
                 connection, core.validator(), handovers, rejections, workers, pass, loop, onClosed, onDone);
     }

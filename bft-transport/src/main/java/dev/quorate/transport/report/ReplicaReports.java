@@ -29,6 +29,7 @@ public final class ReplicaReports {
     private final Optional<ListenerThread> listener;
     private final Optional<ListenerFeed> feed;
     private final ReplicaObserver observer;
+    private final boolean isObserved;
 
     /** Each epoch has a validator of its own. Guarded by this. */
     private LongSupplier signatures = () -> 0;
@@ -39,6 +40,7 @@ public final class ReplicaReports {
         notices = new NoticeLog(first, rejections, new FaultyPeers(System::nanoTime));
         listener =
                 setup.listener().map(to -> new ListenerThread("quorate-replica-listener", to, ReplicaListener.QUEUE));
+        isObserved = !setup.observer().equals(ReplicaObserver.NONE);
         ReplicaObserver guarded = new GuardedObserver(setup.observer());
         feed = listener.map(to -> new ListenerFeed(to, System::nanoTime, primary));
         observer = feed.<ReplicaObserver>map(to -> new Observers(guarded, to)).orElse(guarded);
@@ -78,6 +80,11 @@ public final class ReplicaReports {
     /** For the replica thread. */
     public ReplicaObserver observer() {
         return observer;
+    }
+
+    /** Whether {@link #observer} calls the application's code, which may block, or close the replica. */
+    public boolean isObserved() {
+        return isObserved;
     }
 
     /** The current members that have lied lately. */

@@ -5,9 +5,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Lets one thread wait for work that any number of threads bring. Bringing work to a thread that is awake costs one read
- * of a field, and nobody is woken twice.
+ * of a field, and nobody is woken twice. Tests subclass it to act just before a thread sleeps.
  */
-public final class Waiter {
+public class Waiter {
     private volatile Thread sleeper;
 
     /** There is work: call this after it can be seen. */
