@@ -26,9 +26,9 @@ public interface BftClient extends AutoCloseable {
      * so callbacks have to return quickly.
      *
      * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent. The client refuses it at once if
-     * 64 times {@code requestsPerSession} operations are already waiting. Once an operation has waited in the client for half
-     * its timeout, and until none waits any more, the client also refuses those that have waited for longer than
-     * {@code clientRetryMillis}, in favour of newer ones.
+     * 64 times {@code requestsPerSession} operations are already waiting, besides those that may be under way. If operations
+     * wait in the client for half their timeout, and their queue does not become shorter although results arrive, the client also
+     * refuses those that have waited for longer than {@code clientRetryMillis}, in favour of newer ones, until none waits any more.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long

@@ -276,9 +276,9 @@ public final class ClientProtocol {
         }
     }
 
-    /** Until the session is open, the queue also holds the invocations that would otherwise be under way. */
+    /** The queue also holds the invocations that would be under way if the session were open and nothing held them back. */
     private long mayWait() {
-        return (open ? 0 : maxOutstanding) + (long) maxOutstanding * WAITING_FOR_EACH_OUTSTANDING;
+        return (open ? Math.max(0, room()) : maxOutstanding) + (long) maxOutstanding * WAITING_FOR_EACH_OUTSTANDING;
     }
 
     private void read(ClientEvent.Read read, List<ClientEffect> effects) {
@@ -423,12 +423,14 @@ public final class ClientProtocol {
         if (agreed == null) {
             return;
         }
+        outstanding.onExecuted(request, nowNanos, effects);
         if (agreed.whole().isPresent()) {
             judge(id.number(), agreed.digest(), request, effects);
             complete(id.number(), request, agreed.whole().get(), effects);
         } else {
             askForWhole(request, effects);
         }
+        startWaiting(effects);
     }
 
     /** Enough replicas vouch for a result, but none has sent it in full. If the chosen one cannot, asks them all. */
@@ -493,6 +495,5 @@ public final class ClientProtocol {
             session += RequestId.SESSION_STEP;
             ask(effects);
         }
-        startWaiting(effects);
     }
 }

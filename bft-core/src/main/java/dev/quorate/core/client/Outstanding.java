@@ -11,6 +11,15 @@ import java.util.TreeMap;
 
 /** A request that has not got its result yet, and what each replica has answered. */
 final class Outstanding {
+    /** Where a request is. Only one in flight takes room in the {@link CongestionWindow}. */
+    enum State {
+        IN_FLIGHT,
+        /** It waits to be sent again. */
+        LOST,
+        /** Enough replicas vouch for its result, but the whole result may still be missing. */
+        EXECUTED
+    }
+
     final long invocation;
     final long ticket;
     Verified<Request> request;
@@ -19,9 +28,8 @@ final class Outstanding {
 
     /** When it was last sent, in nanoseconds. */
     long sentAt;
-    /** Whether it waits to be sent again. */
-    boolean isLost;
 
+    State state = State.IN_FLIGHT;
     boolean wasResent;
     boolean askedForWhole;
 
@@ -43,6 +51,7 @@ final class Outstanding {
     /** Replaces the request with a newly sealed copy, and forgets the replies. */
     void startOver(Verified<Request> again) {
         request = again;
+        state = State.IN_FLIGHT;
         replies.clear();
         askedForWhole = false;
     }

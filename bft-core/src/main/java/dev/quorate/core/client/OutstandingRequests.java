@@ -2,6 +2,7 @@ package dev.quorate.core.client;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.client.Outstanding.State;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
@@ -15,10 +16,10 @@ import java.util.TreeMap;
 /**
  * The requests of a session that have no result yet, and their retransmission. All times are in nanoseconds.
  *
- * <p>As in TCP (RFC 6298), there is one retransmission timer, which starts over when the oldest request gets its result. So a
- * cluster that is slow but makes progress gets nothing twice. Backups time only a session's oldest request, too.
+ * <p>As in TCP (RFC 6298), there is one retransmission timer, which starts over when the oldest request gets its result. But
+ * that delays no request's first retransmission beyond two timeouts: a faulty replica could release one result just before each expiry.
  *
- * <p>When the timer expires, all requests count as lost. They are sent to all replicas, oldest first and before any new one, as fast
+ * <p>When the timer expires, all requests in flight count as lost. They are sent to all replicas, oldest first and before any new one, as fast
  * as the {@link CongestionWindow} permits.
  */
 final class OutstandingRequests {
@@ -65,7 +66,7 @@ final class OutstandingRequests {
     /** Those that were sent and do not count as lost, oldest first. */
     List<Verified<Request>> inFlight() {
         return byNumber.values().stream()
-                .filter(request -> !request.isLost)
+                .filter(request -> request.state != State.LOST)
                 .map(request -> request.request)
                 .toList();
     }
@@ -83,29 +84,40 @@ final class OutstandingRequests {
     /** A request is sent for the first time. */
     void add(Outstanding request, long now, List<ClientEffect> effects) {
         if (byNumber.isEmpty()) {
-            startTimeout(firstTimeout, now, effects);
+            timeout = firstTimeout;
+            expireIn(timeout, now, effects);
         }
         request.sentAt = now;
         byNumber.put(request.id().number(), request);
     }
 
-    /** A request has its result. */
-    void remove(Outstanding request, long now, List<ClientEffect> effects) {
-        boolean wasOldest = request.id().number() == oldest();
-        byNumber.remove(request.id().number());
-        if (request.isLost) {
+    /** Enough replicas vouch for a request's result. Its room is free, so a replica that withholds the whole result blocks nothing. */
+    void onExecuted(Outstanding request, long now, List<ClientEffect> effects) {
+        if (request.state == State.LOST) {
             lost.remove(request);
-        } else {
+        } else if (request.state == State.IN_FLIGHT) {
             // The question for a session id is not ordered, and so it is faster than any request can be.
             if (!request.wasResent && !request.id().isQuestion()) {
                 window.onMeasured(now - request.sentAt);
             }
             window.onResult(request.size(), now - request.sentAt);
         }
-        if (wasOldest && !byNumber.isEmpty()) {
-            startTimeout(firstTimeout, now, effects);
-        }
+        request.state = State.EXECUTED;
         resendLost(now, effects);
+    }
+
+    /** An {@linkplain #onExecuted executed} request has its whole result. */
+    void remove(Outstanding request, long now, List<ClientEffect> effects) {
+        boolean wasOldest = request.id().number() == oldest();
+        byNumber.remove(request.id().number());
+        if (wasOldest && !byNumber.isEmpty()) {
+            long untilOverdue = byNumber.firstEntry().getValue().sentAt + 2 * firstTimeout - now;
+            // Overdue requests keep the current expiry, so that the first result after an outage causes no
+            // retransmission.
+            long left = Math.max(untilOverdue, expiresAt - now);
+            timeout = firstTimeout;
+            expireIn(Math.max(0, Math.min(firstTimeout, left)), now, effects);
+        }
     }
 
     void onTimer(long now, List<ClientEffect> effects) {
@@ -117,7 +129,8 @@ final class OutstandingRequests {
             startTimer(now, effects);
         } else {
             loseAll(now, effects);
-            startTimeout(Math.min(2 * timeout, MAX_BACK_OFF * firstTimeout), now, effects);
+            timeout = Math.min(2 * timeout, MAX_BACK_OFF * firstTimeout);
+            expireIn(timeout, now, effects);
         }
     }
 
@@ -127,28 +140,39 @@ final class OutstandingRequests {
         loseAll(now, effects);
     }
 
-    /** Counts all requests as lost, and begins to send them again. */
+    /** Counts all requests in flight as lost, and begins to send them again. Asks all replicas for the missing whole results. */
     void loseAll(long now, List<ClientEffect> effects) {
-        window.onLoss();
         lost.clear();
-        lost.addAll(byNumber.values());
-        lost.forEach(request -> request.isLost = true);
+        for (Outstanding request : byNumber.values()) {
+            if (request.state == State.EXECUTED) {
+                resend(request, now, effects);
+            } else {
+                request.state = State.LOST;
+                lost.add(request);
+            }
+        }
+        if (!lost.isEmpty()) {
+            window.onLoss();
+        }
         resendLost(now, effects);
     }
 
     private void resendLost(long now, List<ClientEffect> effects) {
         while (!lost.isEmpty() && window.hasRoom()) {
             Outstanding request = lost.remove();
-            request.isLost = false;
-            request.wasResent = true;
-            request.sentAt = now;
+            request.state = State.IN_FLIGHT;
             window.onSent(request.size());
-            effects.add(new ClientEffect.SendToAll(request.request));
+            resend(request, now, effects);
         }
     }
 
-    private void startTimeout(long length, long now, List<ClientEffect> effects) {
-        timeout = length;
+    private static void resend(Outstanding request, long now, List<ClientEffect> effects) {
+        request.wasResent = true;
+        request.sentAt = now;
+        effects.add(new ClientEffect.SendToAll(request.request));
+    }
+
+    private void expireIn(long length, long now, List<ClientEffect> effects) {
         expiresAt = now + length;
         if (!isTimerRunning || expiresAt - timerFiresAt < 0) {
             startTimer(now, effects);

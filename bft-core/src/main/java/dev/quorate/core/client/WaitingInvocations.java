@@ -9,18 +9,24 @@ import java.util.TreeMap;
  * The invocations that wait until they may become requests, in the order of the calls. All times are in nanoseconds.
  *
  * <p>Under sustained overload, each would leave a plain queue just before its deadline, and all work would be wasted. So this queue
- * sheds load, like CoDel (RFC 8289). It is overloaded from the moment that an invocation has waited for half its timeout until it is
- * empty. Meanwhile, invocations that have waited for longer than the retransmission timeout are refused in favour of those that
- * have not. A single burst has no newer invocations to favour, so it gets its full timeout.
+ * sheds load, like CoDel (RFC 8289). It becomes overloaded if invocations leave it after more than half their timeout, and it has
+ * not become shorter one retransmission timeout later. The backlog of a burst or an outage does become shorter, and so gets its full
+ * timeout. The queue stays overloaded until it is empty. Meanwhile, invocations that have waited for longer than the retransmission
+ * timeout are refused in favour of those that have not.
  */
 final class WaitingInvocations {
     private record Waiting(ClientEvent.Invoke invoke, long since) {}
+
+    /** The queue's size at one time. */
+    private record Backlog(int size, long at) {}
 
     private final NavigableMap<Long, Waiting> byInvocation = new TreeMap<>();
 
     private long longWait;
     private long shortWait;
     private boolean isOverloaded;
+    /** What the queue has to fall below. Null unless the last invocation that left it had waited for long. */
+    private Backlog backlog;
 
     void configure(Limits limits) {
         longWait = limits.period(Limit.CLIENT_TIMEOUT).toNanos() / 2;
@@ -36,7 +42,10 @@ final class WaitingInvocations {
     }
 
     void add(long invocation, ClientEvent.Invoke invoke, long now) {
-        isOverloaded &= !isEmpty();
+        if (isEmpty()) {
+            isOverloaded = false;
+            backlog = null;
+        }
         byInvocation.put(invocation, new Waiting(invoke, now));
     }
 
@@ -48,7 +57,12 @@ final class WaitingInvocations {
     /** Whether the {@linkplain #first first} invocation has to be refused instead of started. */
     boolean shedsFirst(long now) {
         long waited = now - byInvocation.firstEntry().getValue().since();
-        isOverloaded |= waited > longWait;
+        if (waited <= longWait) {
+            backlog = null;
+        } else if (backlog == null || now - backlog.at() >= shortWait) {
+            isOverloaded |= backlog != null && size() >= backlog.size();
+            backlog = new Backlog(size(), now);
+        }
         return isOverloaded
                 && waited > shortWait
                 && now - byInvocation.lastEntry().getValue().since() <= shortWait;

@@ -10,6 +10,8 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Retransmission, the congestion window and load shedding. The retransmission timeout is 100 ms, so the target is 25 ms. */
 class OverloadTest {
@@ -59,13 +61,67 @@ class OverloadTest {
 
     @Test
     void nothingIsSentAgainWhileTheOldestRequestsGetTheirResults() {
+        client.invokes(1, "a").whatever();
+        for (int number = 1; number <= 5; number++) {
+            client.invokes(number + 1, "a").whatever().waits(99).nothingElse();
+            answer(number).whatever();
+        }
+        client.waits(99).nothingElse();
+        client.waits(1).sendsToAll(6, "a").nothingElse();
+    }
+
+    /** Otherwise a faulty primary could order one request for each timeout, and the backups would never see the others wait. */
+    @Test
+    void resultsThatTrickleInDelayTheRetransmissionByOneTimeoutAtMost() {
         client.invokesAll(1, "a", "b", "c", "d").whatever();
         for (int number = 1; number <= 2; number++) {
             client.waits(99).nothingElse();
             answer(number).whatever();
         }
-        client.waits(99).nothingElse();
+        client.waits(1).nothingElse();
         client.waits(1).sendsToAll(3, "c").sendsToAll(4, "d").nothingElse();
+    }
+
+    @Test
+    void theFirstResultsAfterALongOutageCauseNoRetransmission() {
+        client.invokesAll(1, "a", "b", "c").whatever().waits(1_400).whatever();
+        answer(1).whatever();
+        answer(2).whatever();
+        client.waits(99).nothingElse();
+    }
+
+    /** Replica 3 is connected, but silent. It is the one to send every fourth result in full. */
+    @Test
+    void aReplicaThatWithholdsLargeResultsDoesNotCloseTheWindow() {
+        invokesLarge(64);
+        Deque<Long> inCluster = new ArrayDeque<>(sent());
+        List<Long> withheld = new ArrayList<>();
+        while (!inCluster.isEmpty()) {
+            long number = inCluster.remove();
+            if (number % 4 == 0) {
+                withheld.add(number);
+                client.repliesByDigest(1, number, "A").repliesByDigest(2, number, "A");
+            } else {
+                answer(number);
+            }
+            inCluster.addAll(sent());
+        }
+        assertThat(withheld).hasSize(16);
+
+        client.waits(100);
+        assertThat(sent()).isEqualTo(withheld);
+        withheld.forEach(number -> client.replies(1, number, "A").whatever());
+        invokesLarge(64);
+        assertThat(sent()).hasSizeGreaterThan(16);
+    }
+
+    @Test
+    void aRequestWhoseLargeResultIsMissingIsSentAgainInTheNextEpoch() {
+        invokesLarge(2).whatever();
+        client.repliesByDigest(1, 1, "A").repliesByDigest(2, 1, "A").whatever();
+        client.epochBegins().sendsToAll(1, LARGE).nothingElse();
+        answer(1);
+        assertThat(sent()).containsExactly(2L);
     }
 
     @Test
@@ -169,40 +225,55 @@ class OverloadTest {
         assertThat(groups.subList(15, 18)).containsExactly(16, 0, 2);
     }
 
-    /** Request 1 fills the window. Invocation 2 has waited for {@code millis} when invocation 3 comes. */
-    private void queueAfter(long millis) {
-        invokesLarge(2).whatever().waits(millis).whatever();
-        client.invokes(3, LARGE).whatever();
+    /**
+     * Request 1 fills the window. Invocations 2 to 4 wait for {@code millis}, and then 2 and 3 start. After another
+     * {@code later}, invocations 5 and 6 make the queue as long as before.
+     */
+    private void queueAfter(long millis, long later) {
+        invokesLarge(4).whatever().waits(millis).whatever();
+        answer(1).whatever().waits(later).whatever();
+        client.invokesAll(5, LARGE, LARGE).whatever();
     }
 
     @Test
-    void anInvocationThatHasWaitedForHalfItsTimeIsRefusedInFavourOfANewOne() {
-        queueAfter(5_001);
-        answer(1).stopsTimer(-1).completes(1, "A");
-        client.stopsTimer(-2).fails(2, Reason.OVERLOADED).sends(0, 2, LARGE).nothingElse();
-        client.timerFires(-2).nothingElse();
+    void ifALongQueueDoesNotBecomeShorterOldInvocationsAreRefusedInFavourOfNewOnes() {
+        queueAfter(5_001, 100);
+        answer(3).whatever();
+        answer(2).stopsTimer(-2).completes(2, "A");
+        client.stopsTimer(-4).fails(4, Reason.OVERLOADED).sends(0, 4, LARGE);
+        client.whatever().timerFires(-4).nothingElse();
     }
 
-    @Test
-    void nothingIsRefusedBeforeThat() {
-        queueAfter(5_000);
-        answer(1).stopsTimer(-1).completes(1, "A").sends(0, 2, LARGE);
+    @ParameterizedTest
+    @CsvSource({"5000, 100", "5001, 99"})
+    void nothingIsRefusedBeforeThat(long millis, long later) {
+        queueAfter(millis, later);
+        assertThat(answer(3).take()).noneMatch(ClientEffect.Fail.class::isInstance);
+        assertThat(answer(2).take()).noneMatch(ClientEffect.Fail.class::isInstance);
+        assertThat(client.client().inFlight()).isNotEmpty();
+    }
+
+    /** Answers the requests in flight, and returns the tickets that are refused meanwhile. */
+    private List<Long> refusedInARoundTrip() {
+        return client.client().inFlight().stream()
+                .flatMap(request -> answer(request.message().id().number()).take().stream())
+                .filter(ClientEffect.Fail.class::isInstance)
+                .map(fail -> ((ClientEffect.Fail) fail).ticket())
+                .toList();
     }
 
     @Test
     void afterThatTheQueueStaysShortUntilItIsEmpty() {
-        queueAfter(5_001);
-        client.invokesAll(4, LARGE, LARGE, LARGE, LARGE).whatever();
-        answer(1).whatever().waits(60);
-        answer(2).whatever().waits(41);
-        client.invokes(8, LARGE).whatever();
-        answer(3).stopsTimer(-4).completes(4, "A");
-        client.stopsTimer(-7).fails(7, Reason.OVERLOADED).sends(0, 6, LARGE).nothingElse();
+        queueAfter(5_001, 100);
+        client.invokesAll(7, LARGE, LARGE, LARGE).whatever();
+        assertThat(refusedInARoundTrip()).containsExactly(4L);
+        client.waits(101).whatever().invokes(10, LARGE).whatever();
+        assertThat(refusedInARoundTrip()).containsExactly(6L, 7L, 8L, 9L);
 
-        client.invokes(9, LARGE).whatever().waits(101).whatever();
-        client.invokes(10, "new").whatever();
-        answer(4).whatever();
-        answer(5).stopsTimer(-6).completes(6, "A").sends(0, 7, LARGE);
+        client.invokesAll(11, LARGE, LARGE, LARGE, LARGE).whatever().waits(101).whatever();
+        client.invokes(15, "new").whatever();
+        assertThat(refusedInARoundTrip()).isEmpty();
+        assertThat(refusedInARoundTrip()).isEmpty();
     }
 
     /** The cluster answers one request every 40 ms, in the order in which they come, and is offered three. */
@@ -225,6 +296,46 @@ class OverloadTest {
         }
         assertThat(latencies).hasSize(300).allMatch(millis -> millis < 6_000);
         assertThat(latencies.subList(200, 300)).allMatch(millis -> millis <= 240);
+    }
+
+    /** Every 10 ms, answers the oldest request, and offers an operation every {@code nth} time. Returns the failures. */
+    private List<ClientEffect> failuresWhileServing(int steps, int nth) {
+        List<ClientEffect> effects = new ArrayList<>();
+        for (int step = 0; step < steps; step++) {
+            if (step % nth == 0) {
+                effects.addAll(client.invokes(10_000 + step, "new").take());
+            }
+            client.waits(10).whatever();
+            client.client().inFlight().stream()
+                    .findFirst()
+                    .ifPresent(oldest -> effects.addAll(
+                            answer(oldest.message().id().number()).take()));
+        }
+        assertThat(effects).anyMatch(ClientEffect.Complete.class::isInstance);
+        return effects.stream().filter(ClientEffect.Fail.class::isInstance).toList();
+    }
+
+    @Test
+    void whatQueuedUpDuringAnOutageIsNotRefused() {
+        for (int ticket = 1; ticket <= 200; ticket++) {
+            client.invokes(ticket, "a").whatever().waits(40).whatever();
+        }
+        assertThat(failuresWhileServing(300, 4)).isEmpty();
+    }
+
+    @Test
+    void aLongBurstIsNotRefusedInFavourOfAFewLaterInvocations() {
+        client.invokesAll(1, Collections.nCopies(700, "a").toArray(String[]::new))
+                .whatever();
+        assertThat(failuresWhileServing(750, 20)).isEmpty();
+    }
+
+    @Test
+    void aBurstOfLargeOperationsMayBeAsLongAsOneOfSmallOnes() {
+        ClientEvent.Invoke large = new ClientEvent.Invoke(1, ClientSteps.bytes(LARGE));
+        client.on(new ClientEvent.InvokeAll(Collections.nCopies(65 * 64, large)));
+        assertThat(client.take()).noneMatch(ClientEffect.Fail.class::isInstance);
+        client.invokes(2, "a").fails(2, Reason.OVERLOADED);
     }
 
     @Test
