@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  * one event loop.
  */
 final class ReadPass {
-    /** Bounds how long one frame can take: a proposal of this size holds up to about 170 signatures. */
-    private static final int LARGEST_FRAME_BYTES = 16 << 10;
+    /** Bounds how long one frame can take: a proposal of this size holds up to about 20 signatures. */
+    private static final int LARGEST_FRAME_BYTES = 2 << 10;
 
     private static final long BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
