@@ -88,6 +88,9 @@ final class ClientDriver {
     private final BackupAnswers backupAnswers = new BackupAnswers();
     private final AwaitedChanges changes = new AwaitedChanges();
 
+    /** One for all refusals: under overload, their stack traces would cost more than the requests that succeed. */
+    private final InvocationException overloaded = Failures.of(Reason.OVERLOADED);
+
     private Future<?> asking;
     private volatile Dialers dialers = Dialers.NONE;
     /** The configuration in force, as far as this client knows. */
@@ -474,7 +477,8 @@ final class ClientDriver {
                         watch -> watch.completeExceptionally(notConnected.orElseGet(() -> Failures.ofWatch(reason))));
         CompletableFuture<byte[]> invocation = invocations.remove(ticket);
         if (invocation != null) {
-            invocation.completeExceptionally(notConnected.orElseGet(() -> Failures.of(reason)));
+            invocation.completeExceptionally(
+                    reason == Reason.OVERLOADED ? overloaded : notConnected.orElseGet(() -> Failures.of(reason)));
         }
     }
 }
