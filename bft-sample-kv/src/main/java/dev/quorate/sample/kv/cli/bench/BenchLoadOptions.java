@@ -36,8 +36,8 @@ public final class BenchLoadOptions {
             split = ",",
             description =
                     "Send R requests a second, all clients together, whether or not earlier ones have their results. "
-                            + "Latency counts from the moment at which a request was due. Clients refuse what the cluster cannot bear. "
-                            + "A list measures one after the other.")
+                            + "Latency counts from the moment at which a request was due; at high rates it may leave 0.5 ms later. "
+                            + "Clients refuse what the cluster cannot bear. A list measures one after the other.")
     private List<Integer> rates = List.of();
 
     /** What was asked for, from the lightest load to the heaviest, on a cluster with these limits. */

@@ -27,6 +27,9 @@ final class BenchLoop {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_LATENCY = TimeUnit.MINUTES.toNanos(2);
 
+    /** Waking up for each request of a high rate would take the cores from a cluster on the same machine. */
+    private static final long SHORTEST_PAUSE = TimeUnit.MICROSECONDS.toNanos(500);
+
     /** Time as the load sees it; tests have one of their own. */
     interface Clock {
         /** Since the start of the load. */
@@ -150,7 +153,7 @@ final class BenchLoop {
             }
             if (due > now) {
                 long next = number;
-                clock.after(due - now, () -> offer(next));
+                clock.after(Math.max(due - now, SHORTEST_PAUSE), () -> offer(next));
                 return;
             }
             if (due < measureFrom && now >= measureFrom) {
