@@ -121,8 +121,8 @@ class ClusterTest {
         assertThat(json.toString())
                 .startsWith("{protocol=pbft, durability=null, replicas=4, clients=4, pipeline=3, rate=null, "
                         + "requestBytes=1000, replyBytes=2000, stateMib=0, entryBytes=0, warmupSeconds=0.1, seconds="
-                        + bench.seconds() + ", failed=0, "
-                        + "completed=");
+                        + bench.seconds() + ", failed=0, ")
+                .containsPattern("failed=0, warmupViewChanges=\\d+, viewChanges=\\d+, completed=");
         assertThat((Integer) json.get("completed")).isPositive();
         assertThat((Double) json.get("requestsPerSecond")).isPositive();
         // From 1 to the 12 that are under way, but both are counted at slightly different moments.
