@@ -60,6 +60,7 @@ final class MapAudit implements Checker {
     /** The last state that it has fetched. It releases nothing while it fetches. */
     private SequenceNumber fetched = SequenceNumber.ZERO;
 
+    private boolean isFetching;
     private boolean mayBeDamaged;
 
     /** The engine's writes when {@link #isNewestWhole} was computed; -1 if the states have changed since. */
@@ -103,6 +104,7 @@ final class MapAudit implements Checker {
     }
 
     private void began(Event.Recovered memory) {
+        isFetching = false;
         if (memory.amnesic()) {
             states.clear();
         } else {
@@ -115,8 +117,11 @@ final class MapAudit implements Checker {
     private Optional<String> applies(Effect effect) {
         if (effect instanceof Effect.ReleaseMaps release) {
             release.leased().forEach(at -> spared.put(at, release.from()));
+        } else if (effect instanceof Effect.Report report && report.notice() instanceof Notice.StateTransferStarted) {
+            isFetching = true;
         } else if (effect instanceof Effect.Report report
                 && report.notice() instanceof Notice.StateTransferFinished done) {
+            isFetching = false;
             fetched = done.stable();
         } else if (effect instanceof Effect.InstallState install) {
             // After a repair, the replica no longer holds its later states.
@@ -162,11 +167,11 @@ final class MapAudit implements Checker {
                 .map(what -> violation("At the end", what));
     }
 
-    /** The oldest state whose map may still be in the engine without a lease; empty if the replica has stored too few. */
+    /** The oldest state whose map may still be in the engine without a lease; empty if the replica has stored too few, or still fetches. */
     private Optional<SequenceNumber> oldestAllowed(SequenceNumber stable) {
         Limits limits = replica.config().orElseThrow().limits();
         return states.headMap(stable, true).descendingKeySet().stream()
-                .filter(at -> !fetched.isAfter(at))
+                .filter(at -> !isFetching && !fetched.isAfter(at))
                 .skip(limits.get(Limit.WINDOW) / limits.get(Limit.CHECKPOINT_INTERVAL) + SPARE_STATES)
                 .findFirst();
     }
