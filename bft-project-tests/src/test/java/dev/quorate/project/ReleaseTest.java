@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -35,7 +34,7 @@ class ReleaseTest {
 
     @Test
     void theBomListsEveryPublishedJar() {
-        assertThat(all("<artifactId>(bft-[a-z-]+)<", Sources.read(Sources.ROOT.resolve("bft-bom/pom.xml"))))
+        assertThat(Sources.groups("<artifactId>(bft-[a-z-]+)<", Sources.read(Sources.ROOT.resolve("bft-bom/pom.xml"))))
                 .containsExactlyInAnyOrderElementsOf(publishedModules());
     }
 
@@ -94,14 +93,14 @@ class ReleaseTest {
         assertThat(pom).contains("<parent>");
         assertThat(published)
                 .as("what %s needs", name)
-                .containsAll(all("<artifactId>(bft-[a-z-]+)</artifactId>(?!\\s*<scope>test)", pom));
+                .containsAll(Sources.groups("<artifactId>(bft-[a-z-]+)</artifactId>(?!\\s*<scope>test)", pom));
         assertThat(entries(base + ".jar")).anyMatch(entry -> entry.matches("dev/quorate/.*\\.class"));
         assertThat(entries(base + "-sources.jar")).anyMatch(entry -> entry.matches("dev/quorate/.*\\.java"));
         assertThat(entries(base + "-javadoc.jar")).anyMatch(entry -> entry.matches(".*dev/quorate/.*\\.html"));
     }
 
     private static List<String> publishedModules() {
-        return all("<module>(.+)</module>", Sources.read(Sources.ROOT.resolve("pom.xml"))).stream()
+        return Sources.groups("<module>(.+)</module>", Sources.read(Sources.ROOT.resolve("pom.xml"))).stream()
                 .filter(module -> !UNPUBLISHED.contains(module))
                 .toList();
     }
@@ -135,7 +134,7 @@ class ReleaseTest {
     }
 
     private static String released(String pom) {
-        String version = all("<version>(.+)</version>", Sources.read(Sources.ROOT.resolve("pom.xml")))
+        String version = Sources.groups("<version>(.+)</version>", Sources.read(Sources.ROOT.resolve("pom.xml")))
                 .get(0);
         String home = "<url>https://example.org/quorate</url>";
         String released = pom.replace(">" + version + "<", ">" + VERSION + "<");
@@ -155,13 +154,5 @@ class ReleaseTest {
         try (ZipFile zip = new ZipFile(jar)) {
             return zip.stream().map(ZipEntry::getName).toList();
         }
-    }
-
-    private static List<String> all(String regex, String text) {
-        return Pattern.compile(regex)
-                .matcher(text)
-                .results()
-                .map(match -> match.group(1))
-                .toList();
     }
 }

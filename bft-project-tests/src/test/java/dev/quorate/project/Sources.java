@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The Java sources of Quorate's modules. */
@@ -51,6 +52,15 @@ final class Sources {
 
     private static String name(Path relative) {
         return relative.toString().replaceAll("\\.java$", "").replaceAll("[/\\\\]", ".");
+    }
+
+    /** The first group of each match. */
+    static List<String> groups(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     static String read(Path file) {

@@ -88,7 +88,7 @@ final class ClientDriver {
     private final BackupAnswers backupAnswers = new BackupAnswers();
     private final AwaitedChanges changes = new AwaitedChanges();
 
-    /** One for all refusals: under overload, their stack traces would cost more than the requests that succeed. */
+    /** Shared by all refusals: a stack trace for each would cost more than the requests that succeed. */
     private final InvocationException overloaded = Failures.of(Reason.OVERLOADED);
 
     private Future<?> asking;

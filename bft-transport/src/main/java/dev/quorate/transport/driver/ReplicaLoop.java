@@ -52,7 +52,7 @@ final class ReplicaLoop {
         waiter.signal();
     }
 
-    /** The same for a caller that goes on to {@link #wake} or {@link #runRoundOrWake}. */
+    /** Queues work without waking anybody. The caller must then call {@link #wake} or {@link #runRoundOrWake}. */
     void add(Work work, boolean beforeClients) {
         rounds.add(work, beforeClients);
     }

@@ -5,8 +5,8 @@
  * <p>A replica has these threads: event loops, which read and write channels; workers, which validate what arrived; the
  * replica thread, which runs the protocol; and the service thread, which alone touches the service.
  *
- * <p>While the replica thread sleeps, an event loop may stand in for it, under a lock: see {@code ReplicaLoop}. So what is
- * "for the replica thread" is used by one thread at a time, but not always by the same.
+ * <p>While the replica thread sleeps, an event loop may stand in for it, under a lock: see {@code ReplicaLoop}. So code marked
+ * "for the replica thread" runs on one thread at a time, but not always on the same one.
  *
  * <p>API level: internal.
  */

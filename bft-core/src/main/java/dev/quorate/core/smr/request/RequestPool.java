@@ -50,8 +50,8 @@ public final class RequestPool {
     }
 
     private final int sessionsPerClient;
-    /** Twice the client's window, which moves on with the results of replicas that may be ahead of this one. */
-    private final int requestsPerSession;
+    /** Two client windows: a client advances its window on results from faster replicas, so it may be ahead of this one. */
+    private final int maxAhead;
 
     private final long bytesPerClient;
     private final long maxBytes;
@@ -84,7 +84,7 @@ public final class RequestPool {
 
     public RequestPool(Limits limits) {
         this.sessionsPerClient = limits.get(Limit.SESSIONS_PER_CLIENT);
-        this.requestsPerSession = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
+        this.maxAhead = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
         this.bytesPerClient = limits.pendingBytesPerClient();
         this.maxBytes = limits.pendingBytes();
     }
@@ -97,7 +97,7 @@ public final class RequestPool {
      */
     public Offer offer(Verified<Request> request, long scheduled, long nowMillis) {
         RequestId id = request.message().id();
-        if (id.number() <= scheduled || id.number() - scheduled > requestsPerSession) {
+        if (id.number() <= scheduled || id.number() - scheduled > maxAhead) {
             return Offer.REFUSED;
         }
         Key key = new Key(id.client(), id.session());

@@ -43,7 +43,7 @@ public final class ReplicaProcess {
     static final List<String> SMALL_HEAP =
             List.of("-XX:+UseSerialGC", "-XX:InitialRAMPercentage=0", "-Xmn32m", "-XX:+UseTransparentHugePages");
 
-    /** A user's options that go before {@link #SMALL_HEAP}. Java refuses to start with two collectors. */
+    /** If the user sets one of these options, {@link #SMALL_HEAP} is left out. Java refuses to start with two collectors. */
     static final Pattern CHOSEN_HEAP = Pattern.compile("-XX:[+-]Use[A-Za-z0-9]*GC|-Xm[sn]|-XX:InitialRAMPercentage");
 
     /** Java options for replicas that should be fast in the long run, as in the {@code kv} script. */
