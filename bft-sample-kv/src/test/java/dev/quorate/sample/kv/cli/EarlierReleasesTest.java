@@ -48,7 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * counters have files of their own. The clusters of {@code f9dd009b} were killed in the first epoch, with the last six writes and
  * their RESULTS in the log only. The cluster of {@code c7b98b14} was restarted, and killed at the end. Its entries are in the map:
  * in RocksDB at replicas 0 and 1, and in journals at the others. The cluster of {@code 8af98cb2} was founded from cards at level 2,
- * had a limit changed instead of a restart, and was killed.
+ * had a limit changed instead of a restart, and was killed. The clusters of {@code 3ca4e206} are at level 2, with their entries in the
+ * map. They were killed in the first epoch, with the last five to seven writes in the log only.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -85,7 +86,9 @@ class EarlierReleasesTest {
                 "f9dd009b-pbft",
                 "f9dd009b-minbft-synced",
                 "c7b98b14-pbft-map",
-                "8af98cb2-minbft-level-2"
+                "8af98cb2-minbft-level-2",
+                "3ca4e206-pbft",
+                "3ca4e206-minbft"
             })
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
         KvFolder folder = unpack(release);
