@@ -1,13 +1,11 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.quorum.CertificateRules;
-import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.wire.MessageRules;
 import java.util.Optional;
 
@@ -15,20 +13,16 @@ import java.util.Optional;
  * Replicas may send clients only answers and HANDOVERs. Anything else is refused before a signature in it is verified.
  */
 public final class ClientRules implements MessageRules {
-    private final int quorum;
-    private final long checkpointInterval;
+    private final CertificateRules certificates;
 
     public ClientRules(ClusterConfig config) {
-        this.quorum = QuorumSystem.of(config.protocol(), config.n()).certificate();
-        this.checkpointInterval = config.limits().get(Limit.CHECKPOINT_INTERVAL);
+        this.certificates = new CertificateRules(config);
     }
 
     @Override
     public Optional<RejectionReason> violation(Message message) {
         if (message instanceof Handover handover) {
-            return CertificateRules.proves(handover, quorum, checkpointInterval)
-                    ? Optional.empty()
-                    : Optional.of(RejectionReason.BAD_CERTIFICATE);
+            return certificates.proves(handover) ? Optional.empty() : Optional.of(RejectionReason.BAD_CERTIFICATE);
         }
         boolean answer = message.type() == MessageType.REPLY
                 || message.type() == MessageType.READ_REPLY

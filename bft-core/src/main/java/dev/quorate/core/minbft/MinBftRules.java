@@ -1,7 +1,6 @@
 package dev.quorate.core.minbft;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
@@ -18,10 +17,7 @@ import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.Rejoin;
-import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
-import dev.quorate.core.message.StableCertificate;
-import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.quorum.CertificateRules;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.wire.MessageRules;
@@ -34,10 +30,9 @@ import java.util.Optional;
 public final class MinBftRules implements MessageRules {
     private final MinBftParts parts;
     private final int n;
-    private final int quorum;
     private final int left;
     private final int accepting;
-    private final long checkpointInterval;
+    private final CertificateRules certificates;
 
     public MinBftRules(ClusterConfig config) {
         this(config, new MinBftParts());
@@ -48,10 +43,9 @@ public final class MinBftRules implements MessageRules {
         QuorumSystem quorums = parts.quorums(config);
         this.parts = parts;
         this.n = config.n();
-        this.quorum = quorums.certificate();
         this.left = parts.left(quorums);
         this.accepting = parts.accepting(quorums);
-        this.checkpointInterval = config.limits().get(Limit.CHECKPOINT_INTERVAL);
+        this.certificates = new CertificateRules(config, quorums.certificate());
     }
 
     @Override
@@ -70,14 +64,13 @@ public final class MinBftRules implements MessageRules {
         } else if (message instanceof MinNewView newView) {
             return violation(newView);
         } else if (message instanceof Checkpoint checkpoint) {
-            return unless(isValid(checkpoint), RejectionReason.MALFORMED);
+            return unless(certificates.isWellFormed(checkpoint), RejectionReason.MALFORMED);
         } else if (message instanceof Stable stable) {
-            return unless(isValid(stable.certificate()), RejectionReason.BAD_CERTIFICATE);
+            return unless(certificates.proves(stable.certificate()), RejectionReason.BAD_CERTIFICATE);
         } else if (message instanceof MinStarts starts) {
-            return unless(isValid(starts.certificate()), RejectionReason.BAD_CERTIFICATE);
+            return unless(certificates.proves(starts.certificate()), RejectionReason.BAD_CERTIFICATE);
         } else if (message instanceof Handover handover) {
-            return unless(
-                    CertificateRules.proves(handover, quorum, checkpointInterval), RejectionReason.BAD_CERTIFICATE);
+            return unless(certificates.proves(handover), RejectionReason.BAD_CERTIFICATE);
         } else if (message instanceof MinStatus status) {
             return unless(status.handled().size() == n, RejectionReason.MALFORMED);
         } else if (message instanceof Rejoin rejoin) {
@@ -145,22 +138,5 @@ public final class MinBftRules implements MessageRules {
             proven &= left.get(i).value() < n && (i == 0 || left.get(i).compareTo(left.get(i - 1)) > 0);
         }
         return unless(proven, RejectionReason.BAD_CERTIFICATE);
-    }
-
-    private boolean isValid(Checkpoint checkpoint) {
-        return checkpoint.streams().size() == (checkpoint.next().isPresent() ? 0 : n)
-                && checkpoint.streams().stream().allMatch(MinBftRules::liesBehindItsViewChange);
-    }
-
-    private static boolean liesBehindItsViewChange(StreamPosition position) {
-        return position.left()
-                .map(left -> left.ui().place() < position.counter())
-                .orElse(true);
-    }
-
-    private boolean isValid(StableCertificate certificate) {
-        return certificate.checkpoints().size() >= quorum
-                && CertificateRules.proves(certificate, checkpointInterval)
-                && certificate.checkpoints().stream().map(Signed::message).allMatch(this::isValid);
     }
 }

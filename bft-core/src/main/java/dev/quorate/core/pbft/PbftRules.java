@@ -33,7 +33,7 @@ public final class PbftRules implements MessageRules {
     private final int n;
     private final int quorum;
     private final long window;
-    private final long checkpointInterval;
+    private final CertificateRules certificates;
     private final NewViewOutcome.Rule outcomes;
     /** The certificate for the state with which the epoch begins. */
     private final StableCertificate begin;
@@ -48,7 +48,7 @@ public final class PbftRules implements MessageRules {
         this.n = quorums.n();
         this.quorum = quorums.certificate();
         this.window = config.limits().get(Limit.WINDOW);
-        this.checkpointInterval = config.limits().get(Limit.CHECKPOINT_INTERVAL);
+        this.certificates = new CertificateRules(config, quorum);
         this.outcomes = parts.outcomes();
         this.begin = StableCertificate.ofBegin(config.epoch());
     }
@@ -67,13 +67,13 @@ public final class PbftRules implements MessageRules {
         if (message instanceof NewView v) {
             return violation(v);
         }
-        if (message instanceof Stable s && (s.certificate().equals(begin) || !isValid(s.certificate()))) {
+        if (message instanceof Stable s && !certificates.proves(s.certificate())) {
             return Optional.of(RejectionReason.BAD_CERTIFICATE);
         }
-        if (message instanceof Checkpoint c && !c.streams().isEmpty()) {
+        if (message instanceof Checkpoint c && !certificates.isWellFormed(c)) {
             return Optional.of(RejectionReason.NOT_PERMITTED);
         }
-        if (message instanceof Handover h && !CertificateRules.proves(h, quorum, checkpointInterval)) {
+        if (message instanceof Handover h && !certificates.proves(h)) {
             return Optional.of(RejectionReason.BAD_CERTIFICATE);
         }
         if (message instanceof Rejoin r && !r.usig().isEmpty()) {
@@ -132,12 +132,7 @@ public final class PbftRules implements MessageRules {
     }
 
     private boolean isValid(StableCertificate stable) {
-        if (stable.equals(begin)) {
-            return true;
-        }
-        return CertificateRules.proves(stable, quorum, checkpointInterval)
-                && stable.checkpoints().stream()
-                        .allMatch(checkpoint -> checkpoint.message().streams().isEmpty());
+        return stable.equals(begin) || certificates.proves(stable);
     }
 
     private boolean isValid(PreparedCertificate prepared) {

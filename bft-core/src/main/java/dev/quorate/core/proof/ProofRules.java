@@ -1,7 +1,6 @@
 package dev.quorate.core.proof;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Handover;
@@ -18,19 +17,17 @@ import java.util.Optional;
  */
 final class ProofRules implements MessageRules {
 
-    private final int quorum;
-    private final long interval;
+    private final CertificateRules certificates;
     private final StableCertificate begin;
 
     ProofRules(ClusterConfig config) {
-        this.quorum = config.protocol().quorum(config.n());
-        this.interval = config.limits().get(Limit.CHECKPOINT_INTERVAL);
+        this.certificates = new CertificateRules(config);
         this.begin = StableCertificate.ofBegin(config.epoch());
     }
 
     @Override
     public Optional<RejectionReason> violation(Message message) {
-        boolean proves = (message instanceof Handover handover && CertificateRules.proves(handover, quorum, interval))
+        boolean proves = (message instanceof Handover handover && certificates.proves(handover))
                 || (message instanceof Stable stable && proves(stable.certificate()));
         return proves ? Optional.empty() : Optional.of(RejectionReason.BAD_CERTIFICATE);
     }
@@ -38,6 +35,6 @@ final class ProofRules implements MessageRules {
     private boolean proves(StableCertificate certificate) {
         return certificate.equals(begin)
                 ? begin.sequenceNumber().isAfter(SequenceNumber.ZERO)
-                : CertificateRules.proves(certificate, quorum, interval);
+                : certificates.proves(certificate);
     }
 }

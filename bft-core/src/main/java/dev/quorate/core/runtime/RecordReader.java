@@ -2,6 +2,7 @@ package dev.quorate.core.runtime;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.legacy.EarlierHandovers;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType.Proof;
 import dev.quorate.core.storage.StoreException;
@@ -33,6 +34,9 @@ record RecordReader(Membership membership, MessageValidator validator) {
         Validation validation = validate(record);
         if (validation instanceof Validation.Accepted accepted) {
             return Optional.of(accepted.message());
+        } else if (validator.withRules(new EarlierHandovers()).validate(record, self())
+                instanceof Validation.Accepted earlier) {
+            return Optional.of(earlier.message());
         }
         throw new StoreException(
                 StoreException.Reason.FOREIGN,
@@ -65,6 +69,10 @@ record RecordReader(Membership membership, MessageValidator validator) {
     }
 
     private Validation validate(Bytes frame) {
-        return validator.validate(frame, new Peer.OfReplica(membership.self()));
+        return validator.validate(frame, self());
+    }
+
+    private Peer self() {
+        return new Peer.OfReplica(membership.self());
     }
 }

@@ -134,6 +134,25 @@ public final class MessageValidator {
         this.quorumsVouch = config.protocol() == Protocol.PBFT;
     }
 
+    private MessageValidator(MessageValidator original, MessageRules rules) {
+        this.config = original.config;
+        this.rules = rules;
+        this.signatures = original.signatures;
+        this.usigs = original.usigs;
+        this.bounds = original.bounds;
+        this.sizes = original.sizes;
+        this.maxMessageBytes = original.maxMessageBytes;
+        this.epoch = original.epoch;
+        this.begin = original.begin;
+        this.tagBytes = original.tagBytes;
+        this.quorumsVouch = original.quorumsVouch;
+    }
+
+    /** A validator that verifies the same signatures, but applies other rules. */
+    public MessageValidator withRules(MessageRules others) {
+        return new MessageValidator(this, others);
+    }
+
     /** How many signatures it has verified, not counting those found in its cache. */
     public long signaturesVerified() {
         return signatures.count();
@@ -316,9 +335,9 @@ public final class MessageValidator {
         }
     }
 
-    /** The VIEW-CHANGEs that a CHECKPOINT names. */
+    /** The VIEW-CHANGEs that a CHECKPOINT names. Nothing depends on those in the last one of an epoch. */
     private void requireQuotedUis(Checkpoint checkpoint) throws RejectedException {
-        for (int i = 0; i < checkpoint.streams().size(); i++) {
+        for (int i = 0; checkpoint.next().isEmpty() && i < checkpoint.streams().size(); i++) {
             Optional<StreamPosition.Left> left = checkpoint.streams().get(i).left();
             if (left.isPresent()) {
                 requireUi(

@@ -205,6 +205,11 @@ public final class LoopbackCluster {
         replicas.forEach(replica -> replica.service.busy = true);
     }
 
+    /** Whether the service of one replica stays busy with each batch from now on. */
+    public void keepBusy(int replica, boolean busy) {
+        replicas.get(replica).service.busy = busy;
+    }
+
     /** The service of each replica finishes the batch that it is busy with, if there is one. */
     public void finishOne() {
         replicas.forEach(replica -> replica.service.finishOne());

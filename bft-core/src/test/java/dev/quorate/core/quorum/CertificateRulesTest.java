@@ -6,8 +6,11 @@ import static dev.quorate.core.Unsigned.checkpoint;
 import static dev.quorate.core.Unsigned.handover;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.StableCertificate;
@@ -16,8 +19,11 @@ import org.junit.jupiter.api.Test;
 
 /** Checkpoints are 64 positions apart, and a quorum is three. */
 class CertificateRulesTest {
+    private static final CertificateRules RULES = new CertificateRules(
+            TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults()).config());
+
     private static boolean proves(StableCertificate certificate) {
-        return CertificateRules.proves(certificate, 3, 64);
+        return RULES.proves(certificate);
     }
 
     private static StableCertificate withLast(Checkpoint last) {
@@ -30,7 +36,7 @@ class CertificateRulesTest {
         assertThat(proves(certificate(2, id -> checkpoint(id, 64)))).isFalse();
         assertThat(proves(certificate(4, id -> checkpoint(id, 64)))).isFalse();
         assertThat(proves(withLast(checkpoint(1, 64)))).isFalse();
-        assertThat(CertificateRules.proves(StableCertificate.INITIAL, 64)).isFalse();
+        assertThat(RULES.proves(StableCertificate.INITIAL)).isFalse();
     }
 
     @Test
@@ -53,9 +59,9 @@ class CertificateRulesTest {
         Handover swapped = new Handover(good.replica(), good.certificate(), Bytes.EMPTY);
         Handover ofNoEnd = new Handover(good.replica(), withLast(checkpoint(2, 64)), good.configuration());
 
-        assertThat(CertificateRules.proves(good, 3, 64)).isTrue();
-        assertThat(CertificateRules.proves(swapped, 3, 64)).isFalse();
-        assertThat(CertificateRules.proves(ofNoEnd, 3, 64)).isFalse();
-        assertThat(CertificateRules.proves(handover(2), 3, 64)).isFalse();
+        assertThat(RULES.proves(good)).isTrue();
+        assertThat(RULES.proves(swapped)).isFalse();
+        assertThat(RULES.proves(ofNoEnd)).isFalse();
+        assertThat(RULES.proves(handover(2))).isFalse();
     }
 }
