@@ -234,7 +234,7 @@ final class NormalCase {
     private boolean fits(Verified<? extends ReplicaMessage> received, View view, SequenceNumber at) {
         int order = view.compareTo(state.view());
         if (order > 0 || (order == 0 && !state.synchronizer.isActive())) {
-            future.hold(view, received);
+            future.hold(view, at, received);
             return false;
         }
         if (order < 0) {

@@ -2,31 +2,43 @@ package dev.quorate.core.smr;
 
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.wire.Verified;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
  * Messages of views that this replica has not entered yet: the others may be there already. Kept until it follows, so
  * that nothing has to be sent again.
  *
- * <p>Bounds: for each sender, {@value #MESSAGES} messages and the size of the largest message with one batch. The
- * oldest are dropped first.
+ * <p>Bounds: for each sender, {@value #MESSAGES} messages and the size of the largest message with one batch. Those of the lowest
+ * views and positions are dropped first, and a repetition takes no room. So a replayed message displaces nothing.
  */
 public final class FutureMessages {
     private static final int MESSAGES = 1024;
 
-    private record Held(View view, Verified<? extends ReplicaMessage> message) {}
+    /** A correct replica sends one message for each of these. */
+    private record Place(View view, SequenceNumber at, MessageType type) {}
+
+    private static final Comparator<Place> ORDER =
+            Comparator.comparing(Place::view).thenComparing(Place::at).thenComparing(Place::type);
 
     private static final class OfOne {
-        private final Deque<Held> held = new ArrayDeque<>();
+        private final NavigableMap<Place, Verified<? extends ReplicaMessage>> held = new TreeMap<>(ORDER);
         private long bytes;
+
+        private Verified<? extends ReplicaMessage> takeFirst() {
+            Verified<? extends ReplicaMessage> first = held.pollFirstEntry().getValue();
+            bytes -= first.frame().length();
+            return first;
+        }
     }
 
     private final Map<ReplicaId, OfOne> senders = new TreeMap<>();
@@ -38,14 +50,15 @@ public final class FutureMessages {
         this.effects = effects;
     }
 
-    public void hold(View view, Verified<? extends ReplicaMessage> message) {
+    public void hold(View view, SequenceNumber at, Verified<? extends ReplicaMessage> message) {
         OfOne sender = senders.computeIfAbsent(message.message().replica(), id -> new OfOne());
-        sender.held.add(new Held(view, message));
+        if (sender.held.putIfAbsent(new Place(view, at, message.message().type()), message) != null) {
+            effects.reject(RejectionReason.DUPLICATE, message);
+            return;
+        }
         sender.bytes += message.frame().length();
         while (sender.held.size() > MESSAGES || (sender.bytes > maxBytes && sender.held.size() > 1)) {
-            Held dropped = sender.held.remove();
-            sender.bytes -= dropped.message.frame().length();
-            effects.reject(RejectionReason.QUOTA_EXCEEDED, dropped.message);
+            effects.reject(RejectionReason.QUOTA_EXCEEDED, sender.takeFirst());
         }
     }
 
@@ -53,15 +66,13 @@ public final class FutureMessages {
     public List<Verified<? extends ReplicaMessage>> take(View entered) {
         List<Verified<? extends ReplicaMessage>> taken = new ArrayList<>();
         for (OfOne sender : senders.values()) {
-            for (Held held : sender.held) {
-                if (held.view.equals(entered)) {
-                    taken.add(held.message);
+            while (!sender.held.isEmpty() && sender.held.firstKey().view().compareTo(entered) <= 0) {
+                boolean isOfEntered = sender.held.firstKey().view().equals(entered);
+                Verified<? extends ReplicaMessage> first = sender.takeFirst();
+                if (isOfEntered) {
+                    taken.add(first);
                 }
             }
-            sender.held.removeIf(held -> held.view.compareTo(entered) <= 0);
-            sender.bytes = sender.held.stream()
-                    .mapToLong(held -> held.message.frame().length())
-                    .sum();
         }
         return taken;
     }

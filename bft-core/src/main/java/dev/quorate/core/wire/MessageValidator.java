@@ -174,8 +174,9 @@ public final class MessageValidator {
             requireSameEpoch(envelope);
             requirePermitted(envelope, from);
             Verified<? extends Message> verified = open(envelope, frame);
-            boolean isForwarded =
-                    from instanceof Peer.OfReplica && envelope.type().sender() == Sender.CLIENT;
+            boolean isForwarded = from instanceof Peer.OfReplica replica
+                    && (envelope.type().sender() == Sender.CLIENT
+                            || envelope.sender() != replica.id().value());
             return new Validation.Accepted(isForwarded ? verified.forwarded() : verified);
         } catch (RejectedException e) {
             return new Validation.Rejected(e.reason(), e.getMessage());

@@ -51,12 +51,12 @@ public final class Verified<M extends Message> {
         return (Verified<T>) this;
     }
 
-    /** The same message of a client, received from a replica. */
+    /** The same message, passed on by a replica that is not its sender. */
     Verified<M> forwarded() {
         return new Verified<>(message, envelope, frame, true);
     }
 
-    /** Whether this is a client's message that came over the channel of a replica. */
+    /** Whether this came over the channel of a replica that is not its sender. It may then be a replay. */
     public boolean isForwarded() {
         return isForwarded;
     }

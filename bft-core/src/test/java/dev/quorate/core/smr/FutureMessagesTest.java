@@ -17,7 +17,8 @@ class FutureMessagesTest extends TestParts {
     }
 
     private Step hold(FutureMessages future, Verified<Commit> message) {
-        return step(() -> future.hold(message.message().view(), message));
+        return step(
+                () -> future.hold(message.message().view(), message.message().sequenceNumber(), message));
     }
 
     @Test
@@ -49,11 +50,19 @@ class FutureMessagesTest extends TestParts {
     @Test
     void x4ASenderHasRoomFor1024Messages() {
         FutureMessages future = new FutureMessages(1 << 20, parts.effects);
-        Verified<Commit> commit = commit(2, 1, 1);
 
-        repeat(1025, () -> hold(future, commit));
+        LongStream.rangeClosed(1, 1025).forEach(at -> hold(future, commit(2, 1, at)));
 
         assertThat(future.take(new View(1))).hasSize(1024);
+    }
+
+    @Test
+    void aReplayedMessageDisplacesNothing() {
+        FutureMessages future = new FutureMessages(2 * commit(2, 1, 1).frame().length(), parts.effects);
+
+        LongStream.of(2, 3, 1, 3, 3, 1).forEach(at -> hold(future, commit(2, 1, at)));
+
+        assertThat(future.take(new View(1))).isEqualTo(List.of(commit(2, 1, 2), commit(2, 1, 3)));
     }
 
     @Test

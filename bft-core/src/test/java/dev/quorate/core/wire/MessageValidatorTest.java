@@ -301,7 +301,8 @@ class MessageValidatorTest {
     void onlyAClientsMessageFromAReplicaCountsAsForwarded() {
         assertThat(isForwarded(REQUEST, fromReplica(3))).isTrue();
         assertThat(isForwarded(REQUEST, fromClient(2))).isFalse();
-        assertThat(isForwarded(PREPARE, fromReplica(3))).isFalse();
+        assertThat(isForwarded(PREPARE, new Peer.OfReplica(PREPARE.replica()))).isFalse();
+        assertThat(isForwarded(PREPARE, fromReplica(3))).isTrue();
     }
 
     private static boolean isForwarded(Message message, Peer from) {

@@ -19,11 +19,9 @@ import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -36,32 +34,25 @@ import java.util.function.Supplier;
  * Checkpoints and their certificates (Castro and Liskov 1999, section 4.3). A checkpoint is stable when a certificate
  * quorum vouches for the same root; it then moves the window at once, whether or not this replica is there yet.
  *
- * <p>Bounds: for each replica, as many CHECKPOINTs as a window holds, plus two; for the states, see {@link HeldStates}.
+ * <p>Bounds: see {@link Votes} for the CHECKPOINTs, and {@link HeldStates} for the states.
  * Not final: tests substitute versions that do not compare roots, to check that the fault is detected.
  */
 public class Checkpoints {
-    /** The CHECKPOINTs of one replica that arrived last. */
+    /**
+     * The CHECKPOINTs of one replica: all that are of use up to the end of the window, and the highest ones beyond it. Anybody may
+     * pass on a signed message, so which ones stay must not depend on the order in which they arrive.
+     */
     private static final class Votes {
         private final NavigableMap<SequenceNumber, Verified<Checkpoint>> at = new TreeMap<>();
-        private final Deque<SequenceNumber> arrived = new ArrayDeque<>();
 
         /** Returns the earlier vote for this sequence number, which is kept; null if there is none. */
-        private Verified<Checkpoint> add(Verified<Checkpoint> vote, int max) {
-            SequenceNumber sequenceNumber = vote.message().sequenceNumber();
-            Verified<Checkpoint> first = at.putIfAbsent(sequenceNumber, vote);
-            if (first == null) {
-                arrived.add(sequenceNumber);
-                if (arrived.size() > max) {
-                    // Not the lowest: a faulty replica could evict its vote from a certificate by voting far ahead.
-                    at.remove(arrived.remove());
-                }
+        private Verified<Checkpoint> add(Verified<Checkpoint> vote, Window window) {
+            Verified<Checkpoint> first = at.putIfAbsent(vote.message().sequenceNumber(), vote);
+            NavigableMap<SequenceNumber, Verified<Checkpoint>> beyond = at.tailMap(window.high(), false);
+            if (beyond.size() > window.checkpoints() + 1) {
+                beyond.pollFirstEntry();
             }
             return first;
-        }
-
-        private void discardBelow(SequenceNumber lowest) {
-            at.headMap(lowest, false).clear();
-            arrived.removeIf(sequenceNumber -> sequenceNumber.compareTo(lowest) < 0);
         }
     }
 
@@ -117,10 +108,7 @@ public class Checkpoints {
         return certificate;
     }
 
-    /**
-     * This replica's votes that are useful to a peer whose last stable checkpoint is {@code stable}: at most as many as
-     * a window holds, plus two.
-     */
+    /** This replica's votes that are useful to a peer whose last stable checkpoint is {@code stable}. */
     public Collection<Verified<Checkpoint>> ownVotes(SequenceNumber stable) {
         Votes own = votes.get(self);
         return own == null
@@ -300,7 +288,7 @@ public class Checkpoints {
             return;
         }
         Votes own = votes.computeIfAbsent(checkpoint.replica(), replica -> new Votes());
-        Verified<Checkpoint> first = own.add(vote, window.checkpoints() + 2);
+        Verified<Checkpoint> first = own.add(vote, window);
         if (first != null) {
             refuseSecond(first, vote);
             return;
@@ -380,7 +368,7 @@ public class Checkpoints {
             if (vote != null) {
                 nameIfWrong(vote.message());
             }
-            of.discardBelow(lowest(stable));
+            of.at.headMap(lowest(stable), false).clear();
         }
         states.discard();
     }

@@ -136,9 +136,10 @@ public final class Rejoins {
 
     // --- everybody
 
+    /** Only its own sender can replace a REJOIN: one that is passed on may be the replay of an older one. */
     public void onRejoin(Verified<Rejoin> received) {
         Pending known = pending.get(received.message().replica());
-        if (known != null && known.rejoin.equals(received)) {
+        if (known != null && (received.isForwarded() || known.rejoin.equals(received))) {
             effects.reject(RejectionReason.DUPLICATE, received);
             return;
         }

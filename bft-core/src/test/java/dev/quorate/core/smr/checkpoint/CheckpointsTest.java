@@ -106,17 +106,14 @@ class CheckpointsTest extends TestParts {
     }
 
     @Test
-    void x4OfEachReplicaTheLastFourVotesAreKeptAndStableOnesMakeRoom() {
-        LongStream.of(8, 12, 4, 16).forEach(at -> votes(1, at, right));
-        assertThat(ownVotesFor(0)).containsExactly(4L, 8L, 12L, 16L);
-        assertThat(ownVotesFor(8)).containsExactly(12L, 16L);
+    void x4OfEachReplicaTheVotesInTheWindowAreKeptAndTheThreeHighestBeyondIt() {
+        LongStream.of(8, 24, 12, 4, 16, 20, 12).forEach(at -> votes(1, at, right));
+        assertThat(ownVotesFor(0)).containsExactly(4L, 8L, 16L, 20L, 24L);
+        assertThat(ownVotesFor(8)).containsExactly(16L, 20L, 24L);
 
-        stabilises(4);
-        votes(1, 20, right);
-        assertThat(ownVotesFor(0)).containsExactly(8L, 12L, 16L, 20L);
-
-        votes(1, 24, right);
-        assertThat(ownVotesFor(0)).containsExactly(12L, 16L, 20L, 24L);
+        stabilises(8);
+        votes(1, 28, right);
+        assertThat(ownVotesFor(0)).containsExactly(16L, 20L, 24L, 28L);
     }
 
     @Test
@@ -284,16 +281,14 @@ class CheckpointsTest extends TestParts {
     }
 
     @Test
-    void x4InMinBftVotesOfTheLastWindowCountAndKeepTheirPlaceInTheQueue() {
+    void x4InMinBftVotesOfTheLastWindowCountAndDisplaceNoLaterOnes() {
         use(TestCluster.of(Protocol.MINBFT, 3, 1, SMALL), new MinBftParts());
         stable(12);
-        assertThat(step(() -> parts.checkpoints.add(sealed(vote(1, 4, right)))).rejections())
-                .isEmpty();
-        parts.checkpoints.add(sealed(vote(1, 8, right)));
+
+        LongStream.of(20, 16, 12, 8, 4).forEach(at -> parts.checkpoints.add(sealed(vote(1, at, right))));
+        assertThat(parts.checkpoints.ownVotes(seq(0))).hasSize(5);
+
         stable(16);
-
-        LongStream.of(20, 24, 28, 32).forEach(at -> parts.checkpoints.add(sealed(vote(1, at, right))));
-
         assertThat(parts.checkpoints.ownVotes(seq(0))).hasSize(4);
     }
 

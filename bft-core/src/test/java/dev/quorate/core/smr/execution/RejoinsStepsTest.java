@@ -16,12 +16,16 @@ import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.pbft.PbftRules;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -108,6 +112,17 @@ class RejoinsStepsTest extends TestParts {
         assertThat(parts.rejoins.oldestWaiting()).isEqualTo(3);
         parts.onEntered();
         assertThat(parts.rejoins.oldestWaiting()).isZero();
+    }
+
+    @Test
+    void aReplayedRejoinDoesNotDisplaceALaterOne() {
+        parts.rejoins.onRejoin(rejoin(2, NONCE));
+        Validation replayed = new MessageValidator(keys.config(), new PbftRules(keys.config()))
+                .validate(rejoin(2, OTHER.toBytes()).frame(), new Peer.OfReplica(id(3)));
+
+        parts.rejoins.onRejoin(((Validation.Accepted) replayed).message().as(Rejoin.class));
+
+        assertThat(parts.rejoins.next()).contains(rejoin(2, NONCE));
     }
 
     @Test
