@@ -1,6 +1,7 @@
 package dev.quorate.core.minbft;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.smr.Effect;
@@ -111,6 +112,11 @@ final class CertifiedSender {
         if (isUnderWay() && counter().needsDrafts()) {
             parts.effects.add(new Effect.Persist(parts.window.low(), parts.sealer.draft(underWay)));
         }
+    }
+
+    /** The view of the message that the USIG has, or else this replica's view. */
+    View lowestView() {
+        return isUnderWay() ? MinMessages.viewOf(underWay) : parts.view();
     }
 
     private OwnCounter counter() {

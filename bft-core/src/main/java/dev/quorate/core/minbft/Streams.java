@@ -308,11 +308,11 @@ final class Streams {
         drain();
     }
 
-    /** The lowest view of which a vote is remembered. */
+    /** The lowest view of which a vote is remembered, or still to be handled in this replica's own stream. */
     View lowestView() {
-        View lowest = parts.view();
+        View lowest = certifier.lowestView();
         for (Stream stream : streams) {
-            for (Verified<? extends ReplicaMessage> message : stream.log.values()) {
+            for (Verified<? extends ReplicaMessage> message : stream.lasting()) {
                 View view = MinMessages.viewOf(message.message());
                 boolean isVote = MinMessages.proposalIn(message.message()).isPresent();
                 if (isVote && view.compareTo(lowest) < 0) {

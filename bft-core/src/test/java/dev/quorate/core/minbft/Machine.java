@@ -256,6 +256,13 @@ final class Machine {
         }
     }
 
+    /** Its USIG keeps the UI that it is making, while all else goes on. The result is that UI. */
+    Event stallUsig() {
+        Event ui = held.remove();
+        release();
+        return ui;
+    }
+
     /** The first thing that took for ever is done. */
     void doNext() {
         if (!held.isEmpty()) {
