@@ -183,6 +183,37 @@ class MapStoreTest {
         assertThat(entries(side.tree)).isEqualTo(entries(side.writes.model));
     }
 
+    /** Otherwise each waiting tree costs more the more trees wait, and a collector that has fallen behind never catches up. */
+    @Test
+    void treesThatWaitBehindAMassDeleteDeleteNoNodeTwice() throws StoreException {
+        Side side = new Side(1, 100_000).checkpoint(2000, 0);
+        for (int round = 0; round < 10; round++) {
+            side.checkpoint(round == 3 ? 1800 : 20, round == 3 ? 1 : 0);
+        }
+
+        side.store.release(side.at(), List.of());
+
+        assertThat(side.engine.nodes()).isEqualTo(side.nodes());
+        assertThat(side.engine.idleDeletions).isZero();
+    }
+
+    @Test
+    void treesThatWaitBehindOneThatWasHeldDeleteNoNodeTwice() throws StoreException {
+        Side side = new Side(1, 2000).checkpoint(2000, 0);
+        SequenceNumber held = side.at();
+        for (int round = 0; round < 10; round++) {
+            side.checkpoint(100, 0).store.release(side.at(), List.of(held));
+        }
+        for (int round = 0; round < 5; round++) {
+            side.checkpoint(100, 0);
+        }
+
+        side.store.release(side.at(), List.of());
+
+        assertThat(side.engine.nodes()).isEqualTo(side.nodes());
+        assertThat(side.engine.idleDeletions).isZero();
+    }
+
     @Test
     void muchGarbageIsDeletedInPortionsAndBeforeAnImportTrustsTheEngine() throws StoreException {
         Side source = new Side(1, 100_000).checkpoint(30_000, 0);

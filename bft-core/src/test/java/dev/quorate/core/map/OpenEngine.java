@@ -18,6 +18,8 @@ final class OpenEngine implements StateEngine {
     boolean isFull;
     int reads;
     int puts;
+    /** Deletions that hit no record. */
+    int idleDeletions;
 
     private NavigableMap<Bytes, Bytes> synced = new TreeMap<>();
     private final List<List<Change>> unsynced = new ArrayList<>();
@@ -34,6 +36,9 @@ final class OpenEngine implements StateEngine {
             throw new StoreException(StoreException.Reason.FAILED, "the disk is full");
         }
         puts += (int) changes.stream().filter(c -> c.value().isPresent()).count();
+        idleDeletions += (int) changes.stream()
+                .filter(c -> c.value().isEmpty() && !records.containsKey(c.key()))
+                .count();
         apply(changes, records);
         unsynced.add(List.copyOf(changes));
         if (sync) {
