@@ -2,7 +2,7 @@ package dev.quorate.simulator;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Epoch;
+import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
@@ -12,9 +12,9 @@ import dev.quorate.simulator.byzantine.Adversary;
 import dev.quorate.simulator.byzantine.Behaviour;
 import dev.quorate.simulator.byzantine.ByzantineClient;
 import dev.quorate.simulator.byzantine.ByzantineKind;
-import dev.quorate.simulator.byzantine.ByzantineOutbox;
 import dev.quorate.simulator.byzantine.HalfBelieved;
 import dev.quorate.simulator.byzantine.Loot;
+import dev.quorate.simulator.byzantine.LyingOutboxes;
 import dev.quorate.simulator.byzantine.ProposeMuch;
 import dev.quorate.simulator.byzantine.StaleProofs;
 import dev.quorate.simulator.byzantine.StaleReads;
@@ -36,7 +36,6 @@ import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,11 +45,7 @@ import java.util.function.Predicate;
 
 /** The replicas and clients of one run, correct and faulty ones, as its plan says. */
 final class SimCluster implements Operator.Machines {
-    private static final long BYZANTINE_PERIOD = 50_000_000;
     private static final long TWINS_PERIOD = 500_000_000;
-    /** A faulty replica goes on lying in so many of its last epochs. */
-    private static final int EPOCHS_WITH_LIES = 16;
-
     private final World world;
     private final Keyring keyring;
     private final RunPlan plan;
@@ -331,31 +326,13 @@ final class SimCluster implements Operator.Machines {
         if (plan.hasLargeRequests()) {
             behaviours.add(new ProposeMuch());
         }
-        Function<ClusterConfig, ByzantineOutbox> outboxes = config -> new ByzantineOutbox(
-                world.scheduler(),
-                world.network(),
-                new Adversary(
-                        config,
-                        id,
-                        keyring.in(config, world.members().replicas().get(id.value())),
-                        world.usigs(),
-                        loot,
-                        random),
+        Identity identity = world.members().replicas().get(id.value());
+        return new LyingOutboxes(
+                world,
+                () -> replicas.get(id),
+                config -> new Adversary(config, id, keyring.in(config, identity), world.usigs(), loot, random),
                 behaviours,
-                () -> replicas.get(id).isUp() && !replicas.get(id).isPaused(),
-                BYZANTINE_PERIOD,
                 !plan.hasStrategies());
-        Map<Epoch, ByzantineOutbox> made = new LinkedHashMap<>();
-        Function<ClusterConfig, Outbox> inEpoch = config -> {
-            made.computeIfAbsent(config.epoch(), epoch -> outboxes.apply(config));
-            if (made.size() > EPOCHS_WITH_LIES) {
-                made.remove(made.keySet().iterator().next()).retire();
-            }
-            return made.get(config.epoch());
-        };
-        made.put(
-                world.members().config().epoch(), outboxes.apply(world.members().config()));
-        return inEpoch;
     }
 
     private void addTwins(ReplicaId id) {
@@ -396,7 +373,7 @@ final class SimCluster implements Operator.Machines {
                 new HalfBelieved(world.members(), id, world.seed()),
                 loot,
                 victim,
-                BYZANTINE_PERIOD);
+                LyingOutboxes.IDLE_NANOS);
         if (plan.hasStrategies()) {
             client.adoptStrategy();
         }

@@ -8,6 +8,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
@@ -25,6 +26,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** What a faulty replica has at hand: its own key, what it and its accomplices have seen, and randomness. */
 public final class Adversary implements Forger {
@@ -42,6 +45,9 @@ public final class Adversary implements Forger {
     private final List<Peer> others = new ArrayList<>();
     /** One for each of the former USIGs that it has had use for. */
     private final List<Adversary> before = new ArrayList<>();
+
+    private Supplier<Optional<ProtocolStatus>> status = Optional::empty;
+    private LongSupplier clock = () -> 0;
 
     /** Of the replica {@code self}, with the USIGs that it has among {@code usigs}. */
     public Adversary(
@@ -85,6 +91,26 @@ public final class Adversary implements Forger {
     @Override
     public ReplicaId self() {
         return self;
+    }
+
+    /** From now on it sees where its own protocol stands, and the virtual time. */
+    void watch(Supplier<Optional<ProtocolStatus>> ownStatus, LongSupplier nanos) {
+        status = ownStatus;
+        clock = nanos;
+    }
+
+    /** Where its own protocol stands; empty while that is down, or in another epoch. */
+    Optional<ProtocolStatus> status() {
+        return status.get();
+    }
+
+    /** Whether it is the primary of the view that it is in. */
+    boolean isPrimary() {
+        return status().filter(own -> own.primary().equals(self)).isPresent();
+    }
+
+    long nowNanos() {
+        return clock.getAsLong();
     }
 
     public Loot loot() {
@@ -154,9 +180,14 @@ public final class Adversary implements Forger {
 
     /** Seals in the name of {@code sender} with the key of {@code identity}, which need not be the sender's. */
     public static Sealer sealer(ClusterConfig config, int sender, Identity identity, Usig usig) {
+        return new Sealer(
+                config.clusterId(), config.epoch().code(), sender, signer(config, identity), Optional.of(usig));
+    }
+
+    /** Signs with the key of {@code identity}. */
+    public static Signer signer(ClusterConfig config, Identity identity) {
         try {
-            Signer signer = SignatureScheme.named(config.signatureScheme()).signer(identity.key());
-            return new Sealer(config.clusterId(), config.epoch().code(), sender, signer, Optional.of(usig));
+            return SignatureScheme.named(config.signatureScheme()).signer(identity.key());
         } catch (InvalidKeyException e) {
             throw new IllegalArgumentException("not a key of the cluster's signature scheme", e);
         }

@@ -9,6 +9,7 @@ import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.Outbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /** Sends everything that a replica says through its behaviours, one after the other. */
@@ -75,6 +76,19 @@ public final class ByzantineOutbox implements Outbox {
         for (Peer peer : to) {
             emit(List.of(Outgoing.of(peer, message)), 0);
         }
+    }
+
+    @Override
+    public OptionalLong delayNanos(Verified<? extends Message> message, Peer from) {
+        long sum = 0;
+        for (Behaviour behaviour : behaviours) {
+            OptionalLong nanos = behaviour.delayNanos(message, from, adversary);
+            if (nanos.isEmpty()) {
+                return nanos;
+            }
+            sum += nanos.getAsLong();
+        }
+        return OptionalLong.of(sum);
     }
 
     @Override

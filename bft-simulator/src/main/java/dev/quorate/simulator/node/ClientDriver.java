@@ -120,7 +120,7 @@ public final class ClientDriver {
     }
 
     /** Tells the protocol about its connection to a machine, if that is a replica which it knows. */
-    void tell(Peer machine, Function<ReplicaId, ClientEvent> news) {
+    public void tell(Peer machine, Function<ReplicaId, ClientEvent> news) {
         if (places.memberAt(machine).orElse(null) instanceof Peer.OfReplica replica) {
             handle(news.apply(replica.id()));
         }
@@ -135,7 +135,7 @@ public final class ClientDriver {
     }
 
     /** Asks for a proof; {@code ticket} names the invocation. */
-    void prove(long ticket, ProofQuery query) {
+    public void prove(long ticket, ProofQuery query) {
         flush();
         notForService.add(ticket);
         handle(new ClientEvent.Prove(ticket, query, Optional.empty()));

@@ -3,6 +3,7 @@ package dev.quorate.simulator.node;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.Handovers;
@@ -14,6 +15,7 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
@@ -129,10 +131,15 @@ final class EpochRun {
                 .add(new SimEvent.Delivered(
                         world.now(), sentAtNanos, packet.from(), replica.peer(), packet.frame(), validation));
         if (validation instanceof Validation.Accepted accepted) {
-            outbox.received(accepted.message()).forEach(message -> handle(new Event.Received(message)));
+            outbox.delayNanos(accepted.message(), packet.from())
+                    .ifPresent(nanos -> after(nanos, () -> take(accepted.message())));
         } else if (validation instanceof Validation.Rejected rejected) {
             world.coverage().count("rejected by validation: " + rejected.reason());
         }
+    }
+
+    private void take(Verified<? extends Message> valid) {
+        outbox.received(valid).forEach(message -> handle(new Event.Received(message)));
     }
 
     void start(Event.Recovered recovered) {

@@ -6,6 +6,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Where a replica's messages leave it. A faulty replica has another one than a correct replica. */
 public interface Outbox {
@@ -21,6 +22,11 @@ public interface Outbox {
 
     /** Sends to each of these peers. */
     void send(Verified<? extends Message> message, List<Peer> to);
+
+    /** How long a valid message waits before {@link #received} gets it; empty if the replica ignores it. */
+    default OptionalLong delayNanos(Verified<? extends Message> message, Peer from) {
+        return OptionalLong.of(0);
+    }
 
     /** A valid message arrived, which a faulty replica may use. Returns what its protocol gets instead. */
     default List<Verified<? extends Message>> received(Verified<? extends Message> message) {

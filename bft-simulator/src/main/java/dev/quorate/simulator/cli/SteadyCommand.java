@@ -1,0 +1,176 @@
+package dev.quorate.simulator.cli;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.simulator.steady.Measurement;
+import dev.quorate.simulator.steady.Setting;
+import dev.quorate.simulator.steady.Steady;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code simulate steady}. */
+@Command(
+        name = "steady",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description =
+                "Measures how much of their service correct clients keep while members misbehave, and prints a table.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:every case met its goal",
+            "1:a case missed its goal",
+            "2:the command is wrong, or the simulator itself failed"
+        })
+final class SteadyCommand implements Callable<Integer> {
+    private static final String HEAD = """
+            | case | protocol | f | link, ms | seconds | calls/s | kept, % | worst client, % | longest wait, ms | failed calls | view changes | goal |
+            |---|---|---|---|---|---|---|---|---|---|---|---|""";
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "REGEX",
+            description = "Measure the cases whose names contain a match (default: all).")
+    private Pattern cases = Pattern.compile("");
+
+    @Option(names = "--list", description = "Print the names of the cases, and measure nothing.")
+    private boolean list;
+
+    @Option(
+            names = "--protocol",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "pbft,minbft",
+            description = "pbft or minbft (default: both).")
+    private List<String> protocols;
+
+    @Option(
+            names = {"-f", "--faults"},
+            paramLabel = "F",
+            split = ",",
+            defaultValue = "1,2",
+            description = "How many faulty replicas the cluster tolerates (default: ${DEFAULT-VALUE}).")
+    private List<Integer> faults;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "The seed (default: ${DEFAULT-VALUE}).")
+    private long seed;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "Virtual seconds for each case (default: its own length). Short runs may miss their goals.")
+    private Integer seconds;
+
+    @Option(
+            names = "--client-retry",
+            paramLabel = "MS",
+            description = "The cluster's clientRetryMillis (default: the limit's default).")
+    private int retryMillis = Limit.CLIENT_RETRY.defaultValue();
+
+    @Option(names = "--jobs", paramLabel = "N", description = "How many runs at a time (default: one a processor).")
+    private Integer jobs;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** The rows that have been measured, by index. */
+    private final Map<Integer, Steady.Row> rows = new TreeMap<>();
+
+    private int printed;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PrintWriter out = spec.commandLine().getOut();
+        if (list) {
+            Steady.names().stream().filter(cases.asPredicate()).forEach(out::println);
+            return ExitCode.OK;
+        }
+        try {
+            return measure(new Steady(cases, settings()), out);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            spec.commandLine().getErr().println("simulate: " + e.getMessage());
+            return ExitCode.USAGE;
+        }
+    }
+
+    private List<Setting> settings() {
+        Limits limits = Limits.defaults().with(Limit.CLIENT_RETRY, retryMillis);
+        OptionalInt length = seconds == null ? OptionalInt.empty() : OptionalInt.of(seconds);
+        return faults.stream()
+                .flatMap(
+                        f -> protocols.stream().map(name -> new Setting(Protocol.named(name), f, seed, length, limits)))
+                .toList();
+    }
+
+    private int measure(Steady table, PrintWriter out) throws InterruptedException {
+        if (table.size() == 0) {
+            throw new IllegalArgumentException(
+                    "no case of these protocols matches " + cases + ": see simulate steady --list");
+        }
+        long start = System.nanoTime();
+        out.println(HEAD);
+        Jobs.run(0, table.size() - 1, jobs, index -> {
+            add((int) index, table.measure((int) index), table.size());
+            return true;
+        });
+        long missed = rows.values().stream().filter(row -> !row.isMet()).count();
+        out.printf(
+                Locale.ROOT,
+                "%n%d of %d rows missed their goals, in %.0f s%n",
+                missed,
+                table.size(),
+                (System.nanoTime() - start) / 1e9);
+        return missed == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    /** Prints each row as soon as all before it are printed. */
+    private synchronized void add(int index, Steady.Row row, int planned) {
+        PrintWriter err = spec.commandLine().getErr();
+        rows.put(index, row);
+        err.printf("\r%30s\r", "");
+        while (rows.containsKey(printed)) {
+            print(rows.get(printed++));
+        }
+        if (rows.size() < planned) {
+            err.printf(Locale.ROOT, "%d of %d rows ", rows.size(), planned);
+        }
+    }
+
+    private void print(Steady.Row row) {
+        Measurement run = row.run();
+        spec.commandLine()
+                .getOut()
+                .printf(
+                        Locale.ROOT,
+                        "| %s | %s | %d | %d | %d | %.1f | %.1f | %.1f | %d | %d | %d | %s%s |%n",
+                        row.name(),
+                        row.setting().protocol().configName(),
+                        row.setting().f(),
+                        row.linkMillis(),
+                        run.seconds(),
+                        run.callsPerSecond(),
+                        run.percentOf(row.reference()),
+                        run.leastPercentOf(row.reference()),
+                        run.longestWaitMillis(),
+                        run.failed(),
+                        run.viewChanges(),
+                        row.goal(),
+                        row.isMet() ? "" : ": **missed**");
+    }
+}

@@ -1,0 +1,48 @@
+package dev.quorate.simulator.steady;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateMap;
+
+/** A service that costs nothing, and answers with so many zeros. */
+record BlankResults(int bytes) implements ReplicatedService {
+    @Override
+    public byte[] execute(Operation operation) {
+        return new byte[bytes];
+    }
+
+    @Override
+    public ReadResult read(Operation operation) {
+        return ReadResult.of(execute(operation));
+    }
+
+    @Override
+    public void snapshot(SnapshotWriter out) {
+        // It has no state.
+    }
+
+    @Override
+    public void restore(SnapshotReader in) {
+        // It has no state.
+    }
+
+    /** A service that has an entry to prove for each operation. */
+    static final class OnMap extends MapService {
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) {
+            state.put(operation.bytes(), operation.bytes());
+            return new byte[0];
+        }
+
+        @Override
+        protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
+            return true;
+        }
+    }
+}

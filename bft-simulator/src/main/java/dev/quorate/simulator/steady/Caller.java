@@ -1,0 +1,106 @@
+package dev.quorate.simulator.steady;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.node.ClientDriver;
+import dev.quorate.simulator.node.World;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** A correct client that calls in a closed loop, and counts how it is served. */
+final class Caller implements SimNetwork.Node {
+    private static final long PAUSE_AROUND_PROOFS_NANOS = Rig.SECOND;
+
+    private final World world;
+    private final Workload workload;
+    private final Wires wires;
+    private final Randomness random;
+    private final ClientDriver driver;
+    private final Bytes operation;
+
+    /** When the calls that are under way began, by ticket. */
+    private final NavigableMap<Long, Long> began = new TreeMap<>();
+
+    private long lastTicket;
+    private long completed;
+    private long failed;
+    private long longestWaitNanos;
+
+    Caller(World world, ClientId id, Workload workload, Wires wires) {
+        this.world = world;
+        this.workload = workload;
+        this.wires = wires;
+        this.random = world.seed().stream("caller", id.value());
+        this.driver = new ClientDriver(world, id, 1, this::ended);
+        this.operation = Bytes.wrap(new byte[workload.requestBytes()]);
+    }
+
+    /** Begins another loop of calls. A short pause before each call keeps the clients from marching in step. */
+    void callLater() {
+        long pause = workload.calls() == Workload.Calls.PROOFS ? PAUSE_AROUND_PROOFS_NANOS : 0;
+        world.scheduler().after(pause + random.between(0, 2 * wires.delayNanos()), this::call);
+    }
+
+    private void call() {
+        long ticket = ++lastTicket;
+        began.put(ticket, world.now());
+        if (workload.calls() == Workload.Calls.FAST_READS) {
+            driver.read(ticket, operation);
+        } else if (workload.calls() == Workload.Calls.PROOFS && ticket % 2 == 0) {
+            driver.prove(ticket, ProofQuery.key(operation));
+        } else {
+            driver.invoke(ticket, operation);
+        }
+    }
+
+    private void ended(long ticket, Optional<Result> result) {
+        longestWaitNanos = Math.max(longestWaitNanos, world.now() - began.remove(ticket));
+        if (result.filter(its -> its.outcome() == Result.Outcome.OK).isEmpty()) {
+            failed++;
+        } else if (world.now() >= Rig.WARM_NANOS) {
+            completed++;
+        }
+        callLater();
+    }
+
+    long completed() {
+        return completed;
+    }
+
+    long failed() {
+        return failed;
+    }
+
+    /** Includes the calls that are still under way. */
+    long longestWaitNanos() {
+        return Math.max(
+                longestWaitNanos,
+                began.isEmpty() ? 0 : world.now() - began.firstEntry().getValue());
+    }
+
+    @Override
+    public void receive(Packet packet, long sentAtNanos) {
+        if (driver.validate(packet) instanceof Validation.Accepted accepted) {
+            driver.take(accepted.message());
+        }
+    }
+
+    @Override
+    public void reconnected(Peer peer) {
+        driver.tell(peer, ClientEvent.Connected::new);
+    }
+
+    @Override
+    public void disconnected(Peer peer) {
+        driver.tell(peer, ClientEvent.Disconnected::new);
+    }
+}

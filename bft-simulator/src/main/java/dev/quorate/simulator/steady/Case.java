@@ -1,0 +1,33 @@
+package dev.quorate.simulator.steady;
+
+import dev.quorate.core.Protocol;
+import java.util.function.Consumer;
+
+/** A row of the table: a run, the reference with which it is compared, and what it has to show. */
+record Case(String name, Trial trial, Trial reference, Goal goal) {
+    /** The fault of a healthy cluster. */
+    static final Consumer<Rig> NONE = rig -> {};
+
+    /**
+     * One run. Cases that have an equal one share its measurement.
+     *
+     * @param fault prepares the rig before its start
+     */
+    record Trial(Workload workload, Consumer<Rig> fault) {
+        Measurement measure(Setting setting) {
+            Rig rig = new Rig(setting, workload);
+            fault.accept(rig);
+            return rig.measure();
+        }
+    }
+
+    /** A case that is compared with the same workload in a healthy cluster. */
+    Case(String name, Workload workload, Goal goal, Consumer<Rig> fault) {
+        this(name, new Trial(workload, fault), new Trial(workload, NONE), goal);
+    }
+
+    /** Only MinBFT has USIGs. */
+    boolean appliesTo(Protocol protocol) {
+        return trial.workload().uiMillis() == 0 || protocol == Protocol.MINBFT;
+    }
+}

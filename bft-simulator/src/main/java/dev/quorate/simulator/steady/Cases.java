@@ -1,0 +1,203 @@
+package dev.quorate.simulator.steady;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.byzantine.Slowdowns;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The rows of the table. Replica 0 is the first primary, and replica 1 the second.
+ *
+ * <p>A virtual second costs the more, the faster the links are. So cases in which primaries take turns have slower ones.
+ */
+final class Cases {
+    /** A faulty primary has a term of at most five seconds, which leaves more than two thirds. */
+    private static final Workload LAN = Workload.of(2, 16);
+
+    /** For faults that no view change ends. */
+    private static final Workload LAN_BRIEFLY = Workload.of(1, 2);
+
+    private static final Workload CAMPUS = Workload.of(5, 8);
+
+    /** Long enough for each replica to be the primary twice. */
+    private static final Workload METRO = Workload.of(20, 44);
+
+    private static final Workload WAN = Workload.of(50, 30).withClients(4, 1);
+    private static final Workload FAR = Workload.of(250, 60).withClients(8, 1);
+    private static final Workload BULK =
+            Workload.of(50, 15).withClients(1, 32).withCalls(Workload.Calls.WRITES, 16 << 10, 8);
+    private static final Workload LARGE_RESULTS = LAN_BRIEFLY.withCalls(Workload.Calls.WRITES, 16, 2048);
+    private static final Workload SLOW_USIGS =
+            Workload.of(1, 60).withClients(4, 1).withMachines(false, 200);
+    private static final Workload COLD =
+            Workload.of(1, 12).withCalls(Workload.Calls.WRITES, 128 << 10, 8).withMachines(true, 0);
+
+    private static final Goal MOST = Goal.keeps(60);
+
+    /** Clients complain of calls that take half of {@code clientRetryMillis}. */
+    private static final double JUST_IN_TIME = 0.48;
+
+    static final List<Case> ALL = Stream.of(healthy(), primaries(), backups(), clients(), together(), links(), load())
+            .flatMap(List::stream)
+            .toList();
+
+    private Cases() {}
+
+    private static List<Case> healthy() {
+        return List.of(
+                new Case("healthy-lan", LAN, Goal.NO_VIEW_CHANGE, Case.NONE),
+                new Case("healthy-wan", WAN, Goal.NO_VIEW_CHANGE, Case.NONE),
+                new Case("healthy-250ms", FAR, Goal.NO_VIEW_CHANGE, Case.NONE),
+                new Case("healthy-150-to-350ms", FAR, Goal.NO_VIEW_CHANGE, rig -> {
+                    rig.wires().setDelayMillis(150);
+                    rig.wires().setJitterMillis(200);
+                }),
+                new Case("healthy-16KiB-wan", BULK, Goal.NO_VIEW_CHANGE, Case.NONE),
+                new Case("healthy-slow-usigs", SLOW_USIGS, Goal.NO_VIEW_CHANGE, Case.NONE),
+                new Case("healthy-2s-calls", METRO, Goal.NO_VIEW_CHANGE, client(FaultyClient::makeSlowCalls)));
+    }
+
+    private static List<Case> primaries() {
+        Consumer<Rig> justInTime = delays(Limit.CLIENT_RETRY, JUST_IN_TIME);
+        Consumer<Rig> trickles = rig -> rig.corrupt(0, new Slowdowns.Trickle());
+        Case.Trial lan = new Case.Trial(LAN, Case.NONE);
+        return List.of(
+                new Case("primary-killed", CAMPUS, MOST, rig -> rig.kill(0)),
+                new Case("primary-hangs", CAMPUS, MOST, rig -> rig.hang(0)),
+                new Case("primary-delays-850ms", LAN, MOST, delays(Limit.VIEW_TIMEOUT, 0.85)),
+                new Case("primary-deaf", LAN, MOST, rig -> rig.corrupt(0, new Slowdowns.Deaf())),
+                new Case("primary-trickles-a-gateway", WAN.withClients(2, 16), MOST, trickles),
+                new Case("primary-trickles-a-minority", WAN.withClients(20, 16), MOST, trickles),
+                new Case(
+                        "primary-skips-a-backup",
+                        LAN,
+                        MOST,
+                        rig -> rig.wires()
+                                .cut((from, to) -> is(from, 0) && (is(to, 1) || to instanceof Peer.OfClient))),
+                new Case("primary-just-in-time", LAN, Goal.NO_FAILURE, justInTime),
+                new Case(
+                        "primary-just-in-time-retry-50ms",
+                        new Case.Trial(LAN.withRetry(50), justInTime),
+                        lan,
+                        Goal.NO_FAILURE));
+    }
+
+    private static List<Case> backups() {
+        Consumer<Rig> hangs = rig -> rig.hang(1);
+        return List.of(
+                new Case("backup-hangs", LAN_BRIEFLY, MOST, hangs),
+                new Case("backup-hangs-2KiB-results", LARGE_RESULTS, MOST, hangs),
+                new Case(
+                        "backup-hangs-fast-reads",
+                        new Case.Trial(LAN_BRIEFLY.withCalls(Workload.Calls.FAST_READS, 16, 8), hangs),
+                        new Case.Trial(LAN_BRIEFLY.withCalls(Workload.Calls.ORDERED_READS, 16, 8), hangs),
+                        Goal.keeps(95)),
+                new Case("backup-keeps-asking", CAMPUS, MOST, rig -> rig.corrupt(1, new Slowdowns.KeepAsking())),
+                new Case("backup-rejoins", METRO, MOST, rig -> rig.corrupt(1, rig.behaviour(ByzantineKind.REJOINS))),
+                new Case("backup-rejoins-to-lead", METRO, MOST, deafAnd(ByzantineKind.REJOINS_TO_LEAD)));
+    }
+
+    private static List<Case> clients() {
+        return List.of(
+                new Case("client-wrong-tags", CAMPUS, MOST, client(FaultyClient::sendWrongTags)),
+                new Case("client-wrong-signatures", CAMPUS, MOST, client(FaultyClient::sendWrongSignatures)),
+                new Case("client-asks-only-backups", CAMPUS, MOST, client(FaultyClient::askOnlyBackups)),
+                new Case("client-opens-sessions", CAMPUS, MOST, client(FaultyClient::openSessions)),
+                new Case("client-17-sessions", WAN, MOST, client(FaultyClient::openOneSessionTooMany)),
+                new Case("client-repeats", WAN, MOST, client(FaultyClient::repeatOneRequest)),
+                new Case("client-complains", METRO, MOST, complainsOfAllBut(replica -> false)),
+                new Case("client-1MiB-wan", Workload.of(50, 6), MOST, client(FaultyClient::sendLargeRequests)),
+                new Case("client-checkpoints", CAMPUS, MOST, client(FaultyClient::askForCheckpoints)),
+                new Case("client-checkpoints-slow-usigs", SLOW_USIGS, MOST, client(FaultyClient::askForCheckpoints)));
+    }
+
+    /** A faulty client has each correct primary replaced, so that a faulty replica gets its turn again and again. */
+    private static List<Case> together() {
+        Consumer<Rig> complains = complainsOfAllBut(replica -> replica == 1);
+        return List.of(
+                new Case("client-and-killed-replica", METRO, MOST, complains.andThen(rig -> rig.kill(1))),
+                new Case("client-and-hung-replica", METRO, MOST, complains.andThen(rig -> rig.hang(1))),
+                new Case(
+                        "client-and-deaf-replica",
+                        METRO,
+                        MOST,
+                        complains.andThen(rig -> rig.corrupt(1, new Slowdowns.Deaf()))),
+                new Case(
+                        "client-and-rejoining-replica", METRO, MOST, complains.andThen(deafAnd(ByzantineKind.REJOINS))),
+                new Case(
+                        "client-and-replica-rejoins-to-lead",
+                        METRO,
+                        MOST,
+                        complains.andThen(deafAnd(ByzantineKind.REJOINS_TO_LEAD))),
+                new Case(
+                        "client-and-f-trickling-replicas",
+                        Workload.of(50, 44).withClients(2, 16),
+                        Goal.NO_FAILURE,
+                        rig -> {
+                            int f = rig.config().f();
+                            IntStream.range(0, f).forEach(replica -> rig.corrupt(replica, new Slowdowns.Trickle()));
+                            rig.faultyClient().complainOf(primary -> primary >= f);
+                        }));
+    }
+
+    /** A cluster whose links change is compared with one that has always had the new links. */
+    private static List<Case> links() {
+        BiPredicate<Peer, Peer> toBackup = (from, to) -> is(from, 0) && is(to, 1);
+        return List.of(
+                new Case("link-to-backup-cut", CAMPUS, MOST, rig -> rig.wires().cut(toBackup)),
+                new Case(
+                        "link-to-backup-200ms", CAMPUS, MOST, rig -> rig.wires().slow(toBackup, 200)),
+                new Case(
+                        "link-to-backup-200ms-2KiB-results",
+                        LARGE_RESULTS,
+                        MOST,
+                        rig -> rig.wires().slow(toBackup, 200)),
+                new Case("links-1-to-50ms", Workload.of(50, 60).withClients(4, 1), Goal.keeps(90), step(1, 50)),
+                new Case("links-1-to-50ms-16KiB", BULK, Goal.keeps(90), step(1, 50)),
+                new Case("links-50-to-1ms", LAN_BRIEFLY, Goal.keeps(90), step(50, 1)));
+    }
+
+    /** Two clients with large requests nearly keep slow machines busy. More clients must not get much less done. */
+    private static List<Case> load() {
+        Case.Trial two = new Case.Trial(COLD, Case.NONE);
+        Workload proofs = Workload.of(1, 30).withClients(1, 1).withCalls(Workload.Calls.PROOFS, 16, 8);
+        return List.of(
+                new Case("overload-8-clients", new Case.Trial(COLD.withClients(8, 1), Case.NONE), two, Goal.keeps(75)),
+                new Case(
+                        "overload-64-clients", new Case.Trial(COLD.withClients(64, 1), Case.NONE), two, Goal.keeps(75)),
+                new Case("proofs-slow-usigs", proofs.withMachines(false, 200), Goal.waitsAtMost(1_500), Case.NONE));
+    }
+
+    private static Consumer<Rig> delays(Limit limit, double share) {
+        return rig -> rig.corrupt(0, new Slowdowns.DelayRequests(limit, share));
+    }
+
+    private static Consumer<Rig> deafAnd(ByzantineKind kind) {
+        return rig -> rig.corrupt(1, rig.behaviour(kind), new Slowdowns.Deaf());
+    }
+
+    private static Consumer<Rig> client(Consumer<FaultyClient> harm) {
+        return rig -> harm.accept(rig.faultyClient());
+    }
+
+    private static Consumer<Rig> complainsOfAllBut(IntPredicate accomplices) {
+        return client(client -> client.complainOf(accomplices.negate()));
+    }
+
+    private static Consumer<Rig> step(int fromMillis, int toMillis) {
+        return rig -> {
+            rig.wires().setDelayMillis(fromMillis);
+            rig.after(Rig.WARM_NANOS, () -> rig.wires().setDelayMillis(toMillis));
+        };
+    }
+
+    private static boolean is(Peer peer, int replica) {
+        return peer instanceof Peer.OfReplica one && one.id().value() == replica;
+    }
+}

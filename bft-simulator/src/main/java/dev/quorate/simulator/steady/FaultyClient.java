@@ -1,0 +1,210 @@
+package dev.quorate.simulator.steady;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.Authenticators;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.simulator.byzantine.Adversary;
+import dev.quorate.simulator.byzantine.HalfBelieved;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.node.ClientDriver;
+import dev.quorate.simulator.node.World;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/** The client of a {@link Rig} that is not measured. It does nothing until a case gives it one of these ways to harm the others. */
+final class FaultyClient implements SimNetwork.Node {
+    private static final Bytes SMALL = Bytes.wrap(new byte[16]);
+    private static final long PERIOD_NANOS = 20 * Rig.MILLI;
+
+    /** So many periods pass after a view change, in which the requests of the last view are executed. */
+    private static final int PERIODS_TO_DRAIN = 6;
+
+    private final Rig rig;
+    private final World world;
+    private final ClientId id;
+    private final Randomness random;
+
+    /** Only follows the epochs, and has the keys. */
+    private final ClientDriver driver;
+
+    private Consumer<Reply> onReply = reply -> {};
+    private long session = 1;
+    private long number;
+
+    /** The primary that it has last tried to have replaced; -1 for none. */
+    private int target = -1;
+
+    FaultyClient(Rig rig, World world, ClientId id) {
+        this.rig = rig;
+        this.world = world;
+        this.id = id;
+        this.random = world.seed().stream("faulty client");
+        this.driver = new ClientDriver(world, id, session, (ticket, result) -> {});
+    }
+
+    /** Its requests have a right signature, and a right tag for the first primary alone. */
+    void sendWrongTags() {
+        ClusterConfig config = rig.config();
+        Identity identity = world.members().clients().get(id.value());
+        List<PublicKey> keys =
+                Collections.nCopies(config.n(), config.replicas().get(0).key());
+        Sealer sealer = Sealer.ofClient(
+                config, id, Adversary.signer(config, identity), Authenticators.of(config, keys, identity));
+        rig.every(PERIOD_NANOS, () -> send(sealer.seal(request(session, ++number)), this::isPrimary));
+    }
+
+    /** Its requests have a wrong signature, and right tags for some replicas. */
+    void sendWrongSignatures() {
+        HalfBelieved forger = new HalfBelieved(world.members(), id, world.seed());
+        rig.every(PERIOD_NANOS, () -> send(forger.seal(request(session, 1), random), replica -> true));
+    }
+
+    void askOnlyBackups() {
+        rig.every(PERIOD_NANOS, () -> ask(request(session, ++number), replica -> !isPrimary(replica)));
+    }
+
+    void openSessions() {
+        rig.every(PERIOD_NANOS, () -> ask(request(++session, 1), replica -> true));
+    }
+
+    /** Repeats one request for ever, as if it got no reply. */
+    void repeatOneRequest() {
+        rig.every(5 * PERIOD_NANOS, () -> ask(request(session, 1), replica -> true));
+    }
+
+    /** Complains of each primary but its accomplices. */
+    void complainOf(IntPredicate primaries) {
+        rig.every(5 * PERIOD_NANOS, () -> {
+            if (primaries.test(rig.primary())) {
+                ask(request(session, 1), replica -> true);
+            }
+        });
+    }
+
+    /** Keeps all its sessions busy at the primary, which therefore refuses one more. The backups wait for that one. */
+    void openOneSessionTooMany() {
+        int sessions = rig.config().limits().get(Limit.SESSIONS_PER_CLIENT);
+        rig.onNotice((replica, notice) -> {
+            if (notice instanceof Notice.RequestExecuted done && done.request().equals(new RequestId(id, session, 1))) {
+                target = -1;
+            }
+        });
+        rig.every(rig.wires().delayNanos() * 3 / 2, () -> {
+            if (target != rig.primary()) {
+                target = rig.primary();
+                session += sessions + 1;
+                number = -PERIODS_TO_DRAIN;
+            }
+            number++;
+            for (long busy = session - sessions; number > 0 && busy < session; busy++) {
+                ask(request(busy, number), this::isPrimary);
+            }
+            if (number == 1) {
+                ask(request(session, 1), replica -> !isPrimary(replica));
+            }
+        });
+    }
+
+    /** Keeps one request of the largest size under way in each of its sessions. */
+    void sendLargeRequests() {
+        Bytes operation = Bytes.wrap(new byte[rig.config().limits().get(Limit.MAX_OPERATION_BYTES)]);
+        Map<Long, Long> numbers = new TreeMap<>();
+        LongConsumer next = in ->
+                ask(new Request(new RequestId(id, in, numbers.merge(in, 1L, Long::sum)), operation), this::isPrimary);
+        onReply = reply -> {
+            if (reply.request().number() == numbers.get(reply.request().session())) {
+                next.accept(reply.request().session());
+            }
+        };
+        rig.after(
+                Rig.WARM_NANOS,
+                () -> LongStream.rangeClosed(1, rig.config().limits().get(Limit.SESSIONS_PER_CLIENT))
+                        .forEach(next));
+    }
+
+    /** Asks for checkpoints, as for proofs. */
+    void askForCheckpoints() {
+        rig.every(
+                50 * Rig.MILLI,
+                () -> ask(
+                        new Request(new RequestId(id, session, ++number), Bytes.EMPTY, Request.Kind.CHECKPOINT),
+                        this::isPrimary));
+    }
+
+    /** Every ten seconds, makes a call for which the service needs two. */
+    void makeSlowCalls() {
+        rig.every(10 * Rig.SECOND, () -> ask(request(session, ++number), this::isPrimary));
+        rig.onNotice((replica, notice) -> {
+            if (notice instanceof Notice.BatchScheduled batch
+                    && batch.requests().stream()
+                            .anyMatch(request -> request.client().equals(id))) {
+                replica.hangService();
+                rig.after(2 * Rig.SECOND, replica::resumeService);
+            }
+        });
+    }
+
+    private boolean isPrimary(int replica) {
+        return replica == rig.primary();
+    }
+
+    private Request request(long inSession, long withNumber) {
+        return new Request(new RequestId(id, inSession, withNumber), SMALL);
+    }
+
+    private void ask(ClientMessage message, IntPredicate to) {
+        send(driver.core().sealer().seal(message), to);
+    }
+
+    private void send(Verified<? extends Message> message, IntPredicate to) {
+        Packet packet = new Packet(new Peer.OfClient(id), message.frame());
+        IntStream.range(0, rig.config().n())
+                .filter(to)
+                .forEach(replica -> world.network().send(packet, new Peer.OfReplica(new ReplicaId(replica))));
+    }
+
+    @Override
+    public void receive(Packet packet, long sentAtNanos) {
+        if (driver.validate(packet) instanceof Validation.Accepted accepted) {
+            if (accepted.message().message() instanceof Reply reply) {
+                onReply.accept(reply);
+            } else {
+                driver.take(accepted.message());
+            }
+        }
+    }
+
+    @Override
+    public void reconnected(Peer peer) {
+        // It does not care for connections.
+    }
+
+    @Override
+    public void disconnected(Peer peer) {
+        // Nor for lost ones.
+    }
+}

@@ -1,0 +1,88 @@
+package dev.quorate.simulator.steady;
+
+import java.util.OptionalInt;
+
+/**
+ * A cluster's surroundings, and what its correct clients do. They call in a closed loop.
+ *
+ * @param linkMillis the delay of each link, one way
+ * @param seconds how long it is measured
+ * @param pipeline how many calls client 0 keeps under way; the others keep one
+ * @param slowMachines whether a replica takes in only 5 MB a second, like a JVM that has just started
+ * @param uiMillis how long a USIG takes for a UI
+ * @param retryMillis replaces the setting's {@code clientRetryMillis}
+ */
+record Workload(
+        int linkMillis,
+        int seconds,
+        int clients,
+        int pipeline,
+        Calls calls,
+        int requestBytes,
+        int resultBytes,
+        boolean slowMachines,
+        int uiMillis,
+        OptionalInt retryMillis) {
+
+    /** What the clients ask for. */
+    enum Calls {
+        WRITES,
+        FAST_READS,
+        /** Reads that are ordered, in a cluster that is configured for fast ones. */
+        ORDERED_READS,
+        /** A write and a proof in turn, with a pause in which the cluster becomes idle. */
+        PROOFS
+    }
+
+    /** Two clients with one small write each. */
+    static Workload of(int linkMillis, int seconds) {
+        return new Workload(linkMillis, seconds, 2, 1, Calls.WRITES, 16, 8, false, 0, OptionalInt.empty());
+    }
+
+    Workload withClients(int number, int firstPipeline) {
+        return new Workload(
+                linkMillis,
+                seconds,
+                number,
+                firstPipeline,
+                calls,
+                requestBytes,
+                resultBytes,
+                slowMachines,
+                uiMillis,
+                retryMillis);
+    }
+
+    Workload withCalls(Calls kind, int request, int result) {
+        return new Workload(
+                linkMillis, seconds, clients, pipeline, kind, request, result, slowMachines, uiMillis, retryMillis);
+    }
+
+    Workload withMachines(boolean slow, int millisForUi) {
+        return new Workload(
+                linkMillis,
+                seconds,
+                clients,
+                pipeline,
+                calls,
+                requestBytes,
+                resultBytes,
+                slow,
+                millisForUi,
+                retryMillis);
+    }
+
+    Workload withRetry(int millis) {
+        return new Workload(
+                linkMillis,
+                seconds,
+                clients,
+                pipeline,
+                calls,
+                requestBytes,
+                resultBytes,
+                slowMachines,
+                uiMillis,
+                OptionalInt.of(millis));
+    }
+}
