@@ -189,7 +189,7 @@ public record ClusterConfig(
                     + " bytes; there is room for " + MAX_SIGNATURE_BYTES);
         }
         requireDistinctMembers(scheme, replicas, clients);
-        if (versions.level() < 2 && clients.stream().anyMatch(ClientInfo::mayBackUp)) {
+        if (!versions.has(Versions.Feature.BACKUPS) && clients.stream().anyMatch(ClientInfo::mayBackUp)) {
             throw new IllegalArgumentException(
                     "a client's right to back up needs level 2: raise the level first. A program that copies a configuration must pass its versions to the constructor");
         }

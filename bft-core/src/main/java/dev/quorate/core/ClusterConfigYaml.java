@@ -131,7 +131,7 @@ final class ClusterConfigYaml {
 
     private Set<String> known(List<String> keys, String sinceLevel2) {
         Set<String> known = new LinkedHashSet<>(keys);
-        if (versions.level() >= 2) {
+        if (versions.has(Versions.Feature.SERVICE_VERSIONS)) {
             known.add(sinceLevel2);
         }
         return known;

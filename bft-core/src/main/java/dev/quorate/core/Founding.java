@@ -145,7 +145,7 @@ public final class Founding {
     }
 
     static boolean hasBackups(Versions versions) {
-        return versions.level() >= 2;
+        return versions.has(Versions.Feature.BACKUPS);
     }
 
     private List<PublicKey> keys(Role role) {

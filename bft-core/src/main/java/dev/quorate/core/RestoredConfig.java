@@ -74,7 +74,7 @@ final class RestoredConfig {
             List<ClientInfo> clients,
             ClusterConfig old,
             Epoch first) {
-        boolean hasRights = old.versions().level() > Versions.FIRST.level();
+        boolean hasRights = old.versions().has(Versions.Feature.BACKUPS);
         try {
             return new ClusterConfig(
                     clusterId,

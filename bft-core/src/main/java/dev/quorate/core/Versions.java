@@ -12,7 +12,25 @@ public record Versions(int level, int service) {
     public static final Versions FIRST = new Versions(1, 0);
 
     private static final int OLDEST_LEVEL = 1;
-    private static final int NEWEST_LEVEL = 2;
+    private static final int NEWEST_LEVEL = 3;
+
+    /** What a level adds. Later releases add constants. */
+    public enum Feature {
+        /** Level 2: the service has a version, which a change can raise. */
+        SERVICE_VERSIONS(2),
+        /** Level 2: a client can take a backup of a running cluster. */
+        BACKUPS(2),
+        /** Level 2: the result of a refused change holds no reason, so that releases may word it differently. */
+        REFUSALS_WITHOUT_REASON(2),
+        /** Level 3: the primary reaches the next checkpoint with one batch, the marker, instead of a null batch for each position. */
+        CHECKPOINTS_ON_DEMAND(3);
+
+        private final int level;
+
+        Feature(int level) {
+            this.level = level;
+        }
+    }
 
     public Versions {
         if (level < 1) {
@@ -21,7 +39,7 @@ public record Versions(int level, int service) {
         if (service < 0) {
             throw new IllegalArgumentException("serviceVersion must be at least 0, not " + service);
         }
-        if (service > 0 && level < 2) {
+        if (service > 0 && level < Feature.SERVICE_VERSIONS.level) {
             throw new IllegalArgumentException("a serviceVersion needs level 2: raise the level first");
         }
     }
@@ -44,6 +62,11 @@ public record Versions(int level, int service) {
     /** The newest level that this release speaks. */
     public static int newestLevel() {
         return NEWEST_LEVEL;
+    }
+
+    /** Whether a feature is in force at this level. */
+    public boolean has(Feature feature) {
+        return level >= feature.level;
     }
 
     /**

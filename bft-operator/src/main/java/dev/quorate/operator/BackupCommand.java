@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Versions;
 import dev.quorate.core.backup.BackupHead;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
@@ -103,7 +104,7 @@ public final class BackupCommand implements Callable<Integer> {
     private String explain(InvocationException failure, ClusterConfig config, int number) {
         String program = Program.of(spec).startedAs();
         String folder = Text.quote(key.path());
-        boolean lacksRight = config.versions().level() >= 2
+        boolean lacksRight = config.versions().has(Versions.Feature.BACKUPS)
                 && config.clientNumbered(number)
                         .filter(client -> !client.mayBackUp())
                         .isPresent();

@@ -27,6 +27,7 @@ import dev.quorate.simulator.fault.Strategies;
 import dev.quorate.simulator.fault.Swarm;
 import dev.quorate.simulator.fault.Upgrades;
 import dev.quorate.simulator.journal.Journal;
+import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Members;
@@ -277,7 +278,7 @@ public final class Simulation {
                 plan.limits(),
                 plan.fastReads());
         Members members = new Members(
-                withClients(all.config(), atFirst).withVersions(firstVersions()), all.replicas(), all.clients());
+                withClients(all.config(), atFirst).withVersions(firstVersions(seed)), all.replicas(), all.clients());
         return new World(
                 seed,
                 members,
@@ -287,10 +288,19 @@ public final class Simulation {
                 new Journal(KEPT_EVENTS));
     }
 
-    /** A user's service runs in its newest version. The simulator's own begins where upgrades can raise it. */
-    private Versions firstVersions() {
-        Versions newest = isCommand ? Versions.FIRST : Versions.newest(services.get());
-        return newest.service() == 0 ? Versions.FIRST : newest;
+    /**
+     * A user's service runs in its newest version. The simulator's own begins where upgrades can raise it. Half of the runs begin
+     * at the newest level, and mild ones at the first.
+     */
+    private Versions firstVersions(Seed seed) {
+        Versions newest = isCommand ? Versions.newest() : Versions.newest(services.get());
+        if (newest.service() > 0) {
+            return newest;
+        } else if (mild) {
+            return Versions.FIRST;
+        }
+        Randomness random = seed.stream("swarm: level");
+        return random.chance(0.5) ? newest : new Versions(random.between(1, newest.level() - 1), 0);
     }
 
     /** The configuration with so many of its clients. */

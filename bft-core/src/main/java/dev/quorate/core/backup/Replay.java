@@ -78,7 +78,7 @@ final class Replay {
             progress.accept("executing position " + at.value() + " of " + last.value());
             execute(at, tail.batch(at).orElseThrow(), true);
         }
-        SequenceNumber reached = execution.executed();
+        SequenceNumber reached = execution.executed().isAfter(last) ? last : execution.executed();
         SequenceNumber stable = tail.certificates().floorKey(last);
         if (stable.isAfter(reached)) {
             // The replicas went on in this epoch, so they did not execute the batch that has ended it here.
@@ -123,11 +123,12 @@ final class Replay {
                 complete.accept(service.call(execute, complete));
             }
         }
+        SequenceNumber checkpoint = parts.execution.executed(); // After a marker, this lies beyond its position.
         for (Bookkeeping bookkeeping : atCheckpoint) {
             head = Bookkeeping.headOf(new StateImage.Builder(bookkeeping, Optional.empty()).build());
-            StableCertificate certificate = tail.certificates().get(at);
+            StableCertificate certificate = tail.certificates().get(checkpoint);
             if (wasOrdered && certificate != null) {
-                requireCertified(certificate, snapshot(at, bookkeeping));
+                requireCertified(certificate, snapshot(checkpoint, bookkeeping));
             }
         }
     }

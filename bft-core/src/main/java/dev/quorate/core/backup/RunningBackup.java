@@ -6,6 +6,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.StableCertificate;
@@ -110,7 +111,7 @@ public final class RunningBackup {
         }
         requireSameEpoch();
         // At level 1, replicas take the request for that of a proof.
-        if (config.versions().level() < 2) {
+        if (!config.versions().has(Versions.Feature.BACKUPS)) {
             throw new InvocationException(
                     InvocationException.Reason.REFUSED,
                     "a backup of a running cluster needs level 2: raise the level, or back up stopped replicas");

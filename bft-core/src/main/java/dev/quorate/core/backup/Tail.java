@@ -18,6 +18,8 @@ import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.runtime.OfflineParts;
+import dev.quorate.core.smr.Window;
+import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
@@ -78,6 +80,9 @@ final class Tail {
     private final Path usig;
     private final NavigableMap<SequenceNumber, StableCertificate> certificates = new TreeMap<>();
     private final NavigableMap<SequenceNumber, NavigableSet<Proposal>> proposals = new TreeMap<>();
+    /** The positions at which some proposal is the marker. */
+    private final NavigableSet<SequenceNumber> markers = new TreeSet<>();
+
     private final Map<Choice, Map<ReplicaId, Bytes>> votes = new HashMap<>();
     private final Map<View, Verified<MinBegin>> beginnings = new TreeMap<>();
 
@@ -147,6 +152,7 @@ final class Tail {
 
     private void propose(Choice choice, long counter, Optional<Batch> batch, Bytes frame) {
         batch.ifPresent(held -> proposalsAt(choice.at()).add(new Proposal(choice, counter, held, frame)));
+        batch.filter(Batch::isMarker).ifPresent(marker -> markers.add(choice.at()));
     }
 
     private NavigableSet<Proposal> proposalsAt(SequenceNumber at) {
@@ -162,6 +168,7 @@ final class Tail {
         other.certificates.values().forEach(this::add);
         other.proposals.forEach((at, all) -> proposalsAt(at).addAll(all));
         other.votes.forEach((choice, all) -> all.forEach((voter, frame) -> vote(choice, voter, frame)));
+        markers.addAll(other.markers);
         beginnings.putAll(other.beginnings);
     }
 
@@ -176,15 +183,24 @@ final class Tail {
         return !proposals.isEmpty();
     }
 
-    /** The batch that a new view would propose at a position; empty if it would have nothing to propose again. */
+    /** The batch that a new view would execute at a position; empty if it would have nothing to propose again. */
     Optional<Batch> batch(SequenceNumber at) {
-        return chosen(at).map(Proposal::batch);
+        return isVoid(at) ? Optional.of(Batches.nullBatch()) : chosen(at).map(Proposal::batch);
+    }
+
+    /** Whether a marker is chosen between the last checkpoint and this position. */
+    private boolean isVoid(SequenceNumber at) {
+        SequenceNumber checkpoint = new Window(config.limits(), SequenceNumber.ZERO).checkpointBelow(at);
+        return markers.subSet(checkpoint, false, at, false).stream()
+                .anyMatch(marked -> chosen(marked)
+                        .filter(proposal -> proposal.batch().isMarker())
+                        .isPresent());
     }
 
     /** The last position that batches reach from a state at {@code from}. Batches execute in order, so a gap ends them. */
     SequenceNumber end(SequenceNumber from) {
         SequenceNumber end = from;
-        while (chosen(end.next()).isPresent()) {
+        while (batch(end.next()).isPresent()) {
             end = end.next();
         }
         return end;

@@ -24,6 +24,20 @@ public record Batch(
         Bytes encoded,
         Digest digest,
         boolean authentic) {
+    /** No other batch has this encoding: protobuf has no field 0. */
+    private static final Bytes MARKER_BYTES = Bytes.wrap(new byte[1]);
+
+    /**
+     * The batch with which a primary reaches the next checkpoint, from level 3 on. The positions between it and that checkpoint are
+     * <em>void</em>: replicas execute null batches there, whatever is ordered.
+     */
+    public static final Batch MARKER =
+            new Batch(Optional.empty(), List.of(), ProposedValues.NONE, MARKER_BYTES, Digest.sha256(MARKER_BYTES));
+
+    public boolean isMarker() {
+        return equals(MARKER);
+    }
+
     /** What a replica that rejoins has ordered, if this is that. */
     public Optional<Rejoin> rejoin() {
         return ofReplica.filter(Rejoin.class::isInstance).map(Rejoin.class::cast);
@@ -55,6 +69,9 @@ public record Batch(
 
     @Override
     public String toString() {
+        if (isMarker()) {
+            return "the marker";
+        }
         return ofReplica
                 .map(r -> "batch " + digest + " with a " + r)
                 .orElse("batch " + digest + " of " + requests.size() + " requests");

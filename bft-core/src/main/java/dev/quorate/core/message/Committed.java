@@ -6,8 +6,9 @@ import dev.quorate.crypto.Digest;
 import java.util.List;
 
 /**
- * COMMITTED: what a replica has seen committed at {@code from} and the positions that follow it. {@code f+1} replicas
- * that say the same of a position commit it at whoever hears them, in any view: one of them is correct.
+ * COMMITTED: what a replica has seen committed at {@code from} and the positions that follow it, leaving out the void ones
+ * after a {@linkplain Batch#MARKER marker}. {@code f+1} replicas that say the same of a position commit it at whoever hears them,
+ * in any view: one of them is correct.
  */
 public record Committed(ReplicaId replica, SequenceNumber from, List<Digest> digests) implements ReplicaMessage {
     public Committed {

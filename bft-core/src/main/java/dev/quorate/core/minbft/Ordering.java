@@ -32,9 +32,8 @@ final class Ordering implements Proposer.Ordering {
     private final ValuesCheck values;
     private final Streams streams;
     private final OrderedStarts starts;
-    private final IdleViews idleViews;
     private final ProposedBytes proposedBytes;
-    /** The last position that this replica proposed, and the view. The PREPARE may still wait for its UI. */
+    /** The last position that this replica's proposals take up, and the view. The PREPARE may still wait for its UI. */
     private SequenceNumber proposed = SequenceNumber.ZERO;
 
     private View proposedIn;
@@ -53,7 +52,6 @@ final class Ordering implements Proposer.Ordering {
         this.values = values;
         this.streams = streams;
         this.starts = starts;
-        this.idleViews = new IdleViews(parts.window);
         this.proposedBytes = proposedBytes;
     }
 
@@ -89,15 +87,9 @@ final class Ordering implements Proposer.Ordering {
         return starts.batchAt(at);
     }
 
-    @Override
-    public boolean needsMoreThan(SequenceNumber last) {
-        return idleViews.needsMoreThan(last);
-    }
-
     /** A view was entered. */
     void onEntered() {
         starts.onEntered();
-        idleViews.onEntered();
     }
 
     /** This replica has proposed a batch, now or before a restart. */
@@ -105,7 +97,7 @@ final class Ordering implements Proposer.Ordering {
         View view = prepare.view();
         SequenceNumber at = prepare.sequenceNumber();
         if (!view.equals(proposedIn) || at.isAfter(proposed)) {
-            proposed = at;
+            proposed = parts.window.endOf(at, prepare.digest());
             proposedIn = view;
             proposedBytes.add(view, at, isProposedAgain(at, view) ? 0 : StreamRoom.lengthOf(prepare));
         }
@@ -121,8 +113,8 @@ final class Ordering implements Proposer.Ordering {
         }
         for (SequenceNumber at = proposed(beginning.view()).next();
                 !at.isAfter(beginning.high()) && isCommitted(at);
-                at = at.next()) {
-            proposed = at;
+                at = proposed.next()) {
+            proposed = parts.window.endOf(at, beginning.demanded(at));
             proposedIn = beginning.view();
         }
     }
@@ -140,6 +132,7 @@ final class Ordering implements Proposer.Ordering {
         return streams.own()
                 .sender
                 .proposed()
+                .map(last -> parts.window.endOf(last.sequenceNumber(), last.digest()))
                 .filter(last -> streams.own().sender.view().equals(view))
                 .or(() -> beginnings.apply(view).map(Beginning::low))
                 .orElse(parts.window.low());

@@ -32,8 +32,8 @@ final class Sender {
 
     private Optional<MinNewView> newView = Optional.empty();
     private long newViewCounter;
-    /** The last position that the sender proposed as the primary of its view; null if there is none. */
-    private SequenceNumber proposed;
+    /** The header of the last PREPARE of the sender as the primary of its view; null if there is none. */
+    private MinPrepare proposed;
 
     /** Up to this position, the sender proposes again what its view begins with. */
     private SequenceNumber demanded = SequenceNumber.ZERO;
@@ -66,8 +66,8 @@ final class Sender {
         return newViewCounter;
     }
 
-    /** The last position that the sender proposed in its view. */
-    Optional<SequenceNumber> proposed() {
+    /** The header of the last PREPARE of the sender in its view. */
+    Optional<MinPrepare> proposed() {
         return Optional.ofNullable(proposed);
     }
 
@@ -100,12 +100,12 @@ final class Sender {
     }
 
     /**
-     * Positions must rise, but gaps are allowed: a replica that joined in the middle could not detect them. A gap only costs
-     * the primary its view.
+     * Positions must rise, but gaps are allowed: a replica that joined in the middle could not detect them. A gap that no marker
+     * voids only costs the primary its view.
      */
     private boolean rises(MinPrepare prepare, Beginning beginning) {
         SequenceNumber low = newView.map(MinNewView::low).orElse(beginning.low());
-        return prepare.sequenceNumber().isAfter(proposed != null ? proposed : low);
+        return prepare.sequenceNumber().isAfter(proposed != null ? proposed.sequenceNumber() : low);
     }
 
     /** No correct replica votes more than a window below its highest vote: its stable checkpoint is above that. */
@@ -154,8 +154,8 @@ final class Sender {
             newViewCounter = counter;
         } else {
             SequenceNumber at = MinMessages.positionOf(said).orElseThrow();
-            if (said instanceof MinPrepare) {
-                proposed = at;
+            if (said instanceof MinPrepare prepare) {
+                proposed = prepare.header();
                 demanded = beginning.map(Beginning::high).orElse(SequenceNumber.ZERO);
             } else {
                 voted.add(at);

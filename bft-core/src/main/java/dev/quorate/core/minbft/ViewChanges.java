@@ -21,6 +21,7 @@ import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -297,7 +298,7 @@ final class ViewChanges {
         if (parts.isPrimary()) {
             ordering.skipCommitted(beginning);
         }
-        if (parts.isPrimary() && !mayPropose(view, beginning)) {
+        if (parts.isPrimary() && !mayPropose(beginning)) {
             if (parts.window.low().isAfter(ordering.proposed(view))) {
                 // The batches below the stable checkpoint may be gone everywhere.
                 parts.synchronizer.suspect("the others have gone on without it");
@@ -308,23 +309,33 @@ final class ViewChanges {
         entered = true;
         wanted.clear();
         parts.pool.startOver(parts.readings.wallClockMillis());
-        SequenceNumber proposed = parts.isPrimary() ? ordering.proposed(view) : beginning.high();
-        proposer.continueAfter(proposed.isAfter(beginning.high()) ? proposed : beginning.high());
+        SequenceNumber last = beginning.high();
         if (parts.isPrimary()) {
-            for (SequenceNumber at = proposed.next(); !at.isAfter(beginning.high()); at = at.next()) {
+            for (SequenceNumber at : toProposeAgain(beginning)) {
                 ordering.propose(at, batch(at, beginning.demanded(at)).orElseThrow());
             }
+            last = ordering.proposed(view);
         }
+        proposer.continueAfter(last);
         ordering.voteForHeld();
     }
 
     /** Whether the primary holds all batches that it has to propose again. After a restart it may have to fetch some. */
-    private boolean mayPropose(View view, Beginning beginning) {
-        boolean all = parts.permits(Mode.Permission.VOTE);
-        for (SequenceNumber at = ordering.proposed(view).next(); !at.isAfter(beginning.high()); at = at.next()) {
-            all &= batch(at, beginning.demanded(at)).isPresent();
+    private boolean mayPropose(Beginning beginning) {
+        return parts.permits(Mode.Permission.VOTE)
+                && toProposeAgain(beginning).stream()
+                        .allMatch(at -> batch(at, beginning.demanded(at)).isPresent());
+    }
+
+    /** The positions of a beginning that the primary has not dealt with yet. Void ones need no proposal. */
+    private List<SequenceNumber> toProposeAgain(Beginning beginning) {
+        List<SequenceNumber> positions = new ArrayList<>();
+        for (SequenceNumber at = ordering.proposed(beginning.view()).next();
+                !at.isAfter(beginning.high());
+                at = parts.window.endOf(at, beginning.demanded(at)).next()) {
+            positions.add(at);
         }
-        return all;
+        return positions;
     }
 
     /** Whether a view has been entered since this was last asked. */

@@ -65,7 +65,12 @@ final class NormalCase {
             onSecondProposal(slot, received);
             return;
         }
-        int length = prePrepare.batch().map(batch -> batch.encoded().length()).orElse(0);
+        // A marker takes no room, like a null batch: a correct primary proposes it when there is none.
+        int length = prePrepare
+                .batch()
+                .filter(batch -> !batch.isMarker())
+                .map(batch -> batch.encoded().length())
+                .orElse(0);
         // After a restart, the replica accepts again what it had voted for.
         if (!slot.stored && !proposed.fits(prePrepare.view(), prePrepare.sequenceNumber(), length)) {
             state.effects.reject(RejectionReason.QUOTA_EXCEEDED, received);

@@ -107,6 +107,11 @@ public final class PbftReplica extends BaseReplica {
     }
 
     @Override
+    protected SequenceNumber proposed() {
+        return state.endOfProposals(ordered());
+    }
+
+    @Override
     protected int logSize() {
         return state.log.size();
     }

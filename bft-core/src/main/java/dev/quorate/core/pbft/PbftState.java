@@ -73,6 +73,18 @@ final class PbftState implements Backlog.Log {
         return log.highest(slot -> slot.proposal != null);
     }
 
+    /** Where the proposals of this view end, if the last one is at {@code last}: a marker takes up all positions to the checkpoint. */
+    SequenceNumber endOfProposals(SequenceNumber last) {
+        SequenceNumber checkpoint = window.checkpointAtOrAbove(last);
+        boolean isMarked = log.all().stream()
+                .anyMatch(slot -> slot.proposal != null
+                        && window.endOf(
+                                        slot.sequenceNumber,
+                                        slot.proposal.message().digest())
+                                .equals(checkpoint));
+        return isMarked ? checkpoint : last;
+    }
+
     @Override
     public Optional<Digest> decided(SequenceNumber at) {
         return log.find(at).map(slot -> slot.decided);

@@ -159,8 +159,8 @@ final class ViewChangeHandler {
         entered = true;
         state.log.all().forEach(Slot::startOver);
         state.pool.startOver(state.readings.wallClockMillis());
-        proposer.continueAfter(outcome.high());
         proposeAgain(message, normalCase::onNewViewProposal);
+        proposer.continueAfter(state.endOfProposals(outcome.high()));
         for (Slot slot : state.log.all()) {
             slot.dropUnwanted();
             slot.missing().flatMap(batches::fetched).ifPresent(batch -> normalCase.onBatch(slot, batch));

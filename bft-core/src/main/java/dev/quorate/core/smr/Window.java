@@ -3,6 +3,8 @@ package dev.quorate.core.smr;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Batch;
+import dev.quorate.crypto.Digest;
 
 /**
  * The sequence numbers that may be ordered: {@code (h, h+L]}, where {@code h} is the last stable checkpoint that this
@@ -47,6 +49,11 @@ public final class Window {
     /** The first checkpoint at or above {@code at}. */
     public SequenceNumber checkpointAtOrAbove(SequenceNumber at) {
         return at.plus(Math.floorMod(-at.value(), interval));
+    }
+
+    /** The last position that the batch at {@code at} takes up: its own, or the next checkpoint if it is the {@link Batch#MARKER}. */
+    public SequenceNumber endOf(SequenceNumber at, Digest batch) {
+        return batch.equals(Batch.MARKER.digest()) ? checkpointAtOrAbove(at) : at;
     }
 
     /** The last checkpoint below {@code at}, which is at least 1. */

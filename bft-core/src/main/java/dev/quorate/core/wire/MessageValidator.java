@@ -11,6 +11,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.Versions;
 import dev.quorate.core.map.ChangeHistory;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Batch;
@@ -446,6 +447,9 @@ public final class MessageValidator {
         }
         if (!MessageCodec.batchDigest(body).equals(digest)) {
             throw new RejectedException(RejectionReason.WRONG_DIGEST, "the batch is not the one that was named");
+        }
+        if (digest.equals(Batch.MARKER.digest()) && config.versions().has(Versions.Feature.CHECKPOINTS_ON_DEMAND)) {
+            return Batch.MARKER;
         }
         MessageCodec.OpenedBatch opened =
                 MessageCodec.openBatch(body, config.limits().get(Limit.MAX_BATCH_REQUESTS));

@@ -156,7 +156,7 @@ final class StreamTest extends History {
         stream.sender.resume(new MinPast(new ReplicaId(1), Bytes.EMPTY), 10);
 
         assertThat(stream.sender.view()).isEqualTo(new View(4));
-        assertThat(stream.sender.proposed()).contains(new SequenceNumber(5));
+        assertThat(stream.sender.proposed().map(MinPrepare::sequenceNumber)).contains(new SequenceNumber(5));
         assertThat(stream.sender.isSettled(say("propose 4:5").message())).isFalse();
     }
 

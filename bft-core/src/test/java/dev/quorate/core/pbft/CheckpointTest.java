@@ -258,13 +258,13 @@ class CheckpointTest {
     }
 
     @Test
-    void ofOneReplicaOnlyTheNewestCheckpointsAreKept() {
+    void aboveTheWindowOnlyTheHighestCheckpointsOfAReplicaAreKept() {
         for (long at = 2; at <= 2000; at += 2) {
             backup.on(checkpoint(3, at, OTHER_ROOT)).nothingElse();
         }
-        // The first ones are gone: were they there, two more would make a quorum.
-        backup.on(checkpoint(0, 2, OTHER_ROOT)).nothingElse();
-        backup.on(checkpoint(2, 2, OTHER_ROOT)).nothingElse();
+        // The first ones above the window are gone: were they there, two more would make a quorum.
+        backup.on(checkpoint(0, 1000, OTHER_ROOT)).nothingElse();
+        backup.on(checkpoint(2, 1000, OTHER_ROOT)).nothingElse();
         assertThat(backup.status().stable().value()).isZero();
         backup.on(checkpoint(0, 2000, OTHER_ROOT)).nothingElse();
         backup.on(checkpoint(2, 2000, OTHER_ROOT)).whatever();

@@ -386,6 +386,11 @@ public final class LoopbackCluster {
         return taken;
     }
 
+    /** How many records and states a replica has in its store. */
+    public int stored(int replica) {
+        return replicas.get(replica).store.size();
+    }
+
     public List<String> executed(int replica) {
         return replicas.get(replica).service.executed;
     }

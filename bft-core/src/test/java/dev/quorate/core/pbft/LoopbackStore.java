@@ -80,6 +80,11 @@ final class LoopbackStore implements ReplicaStore, StoreProvider {
         }
     }
 
+    /** How many records and states it holds. */
+    int size() {
+        return records.size() + snapshots.size();
+    }
+
     /** The log cannot be read any more; the states can. */
     void damageLog() {
         records.clear();

@@ -18,6 +18,7 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
+import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
@@ -54,7 +55,8 @@ class LevelsTest {
     /** The SHA-256 of each level's lines, from level 1 on. A level that was released never changes. */
     private static final List<String> SEALED = List.of(
             "5701d871934ac05fe2dcba07739cca5d95878dbf2355e0a32b75abbe47c72a6c",
-            "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52");
+            "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52",
+            "f9dbf275d3c30c41ddf69438317aa25895b9b2dbde24b75b128bbabf9a52b2b1");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"
@@ -64,7 +66,8 @@ class LevelsTest {
     @Test
     void everyFormatBelongsToALevel() throws IOException {
         NavigableSet<String> present = new TreeSet<>();
-        Stream.of(fields(), frames(), limits(), configurations(), states()).forEach(present::addAll);
+        Stream.of(fields(), frames(), batches(), limits(), configurations(), states())
+                .forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
 
         List<String> listed = new ArrayList<>();
@@ -113,6 +116,10 @@ class LevelsTest {
                         + message.type().code() + ", proof " + message.type().proof() + ", sample "
                         + Digest.sha256(seal(message).frame()).toHex())
                 .toList();
+    }
+
+    private static List<String> batches() {
+        return List.of("marker: " + Batch.MARKER.digest().toHex());
     }
 
     /** A file names only the limits that differ from the defaults. */

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlowUsigTest {
     private static final int DELAY_MILLIS = 200;
     private static final int OPEN_REQUESTS = 1024;
-    /** An epoch ends at a checkpoint, and each position up to it takes a UI. The rest is for the next view. */
-    private static final int UIS_TO_END_AN_EPOCH = Limit.CHECKPOINT_INTERVAL.defaultValue() + 10;
+    /** An epoch ends at a checkpoint, which takes one marker. The rest is for the starts and the next view. */
+    private static final int UIS_TO_END_AN_EPOCH = 16;
 
     private final Queue<View> viewChanges = new ConcurrentLinkedQueue<>();
     private TestCluster cluster;

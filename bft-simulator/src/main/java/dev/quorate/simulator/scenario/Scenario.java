@@ -7,6 +7,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.smr.ProtocolStatus;
@@ -78,7 +79,7 @@ public final class Scenario {
     private final Map<Long, MessageValidator> validators = new TreeMap<>();
 
     private Scenario(Builder builder) {
-        Members members = Members.create(
+        Members all = Members.create(
                 new Seed(builder.seed),
                 builder.protocol,
                 builder.signatures,
@@ -87,6 +88,7 @@ public final class Scenario {
                 builder.clients,
                 builder.limits,
                 false);
+        Members members = new Members(all.config().withVersions(builder.versions), all.replicas(), all.clients());
         world = new World(
                 new Seed(builder.seed),
                 members,
@@ -378,6 +380,7 @@ public final class Scenario {
 
     /** Collects what a scenario begins with. */
     public static final class Builder {
+        private Versions versions = Versions.FIRST;
         private final Protocol protocol;
         private final int replicas;
         private final Set<Integer> played = new TreeSet<>();
@@ -429,6 +432,12 @@ public final class Scenario {
         /** Another limit than the default. */
         public Builder limit(Limit limit, int value) {
             limits = limits.with(limit, value);
+            return this;
+        }
+
+        /** The versions with which the cluster begins; the first ones by default. */
+        public Builder versions(Versions first) {
+            versions = first;
             return this;
         }
 

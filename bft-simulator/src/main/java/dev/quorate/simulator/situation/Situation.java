@@ -30,6 +30,7 @@ public enum Situation {
     COMMIT_AFTER_LEAVING("replica learns of a commit after it has left its view"),
     VOTED_IN_TWO_VIEWS("batch is voted for in two views"),
     COMMITTED_IN_TWO_VIEWS("position commits in different views"),
+    MARKER_VOTED_IN_TWO_VIEWS("marker is voted for in two views"),
     PROPOSAL_REPLACED("position gets votes for different batches in different views"),
     NEW_VIEW_RESTS_ON_LIAR("NEW-VIEW rests on the VIEW-CHANGE of a liar"),
     NEW_VIEW_FILLS_GAP("NEW-VIEW proposes a null batch below a prepared one", PBFT),

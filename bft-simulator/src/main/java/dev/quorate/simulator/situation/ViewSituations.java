@@ -3,6 +3,7 @@ package dev.quorate.simulator.situation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
@@ -99,6 +100,9 @@ final class ViewSituations {
         if (last != null && !last.view().equals(vote.view()) && !last.batch().equals(NULL_BATCH)) {
             replica.reaches(
                     last.batch().equals(vote.batch()) ? Situation.VOTED_IN_TWO_VIEWS : Situation.PROPOSAL_REPLACED);
+            replica.reaches(
+                    Situation.MARKER_VOTED_IN_TWO_VIEWS,
+                    last.batch().equals(vote.batch()) && vote.batch().equals(Batch.MARKER.digest()));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.backup.BackupHead;
 import dev.quorate.core.backup.BackupSet;
@@ -176,6 +177,34 @@ class LyingSurvivorTest {
         assertThat(merged.firstInFuture(new SequenceNumber(7), 0)).contains(new SequenceNumber(1));
         assertThatThrownBy(() -> Disaster.restore(merged, directory.resolve("new")))
                 .hasMessageContaining("gives another state");
+    }
+
+    @Test
+    void theTailGoesOnAfterAMarkerAndLeavesOutWhatIsVoid() throws IOException {
+        atLevelWithMarkers();
+        Path tail = file(
+                5,
+                prepare(0, 0, 1, Batch.MARKER),
+                prepare(0, 0, 2, batch("add x 1")),
+                prepare(0, 0, 5, batch("add x 2")));
+
+        assertThat(restored(tail).has("add x 2", "2")).isTrue();
+    }
+
+    @Test
+    void aPrimaryCannotHideAGapBehindAMarker() throws IOException {
+        atLevelWithMarkers();
+        Path lie = file(4, prepare(0, 0, 1, Batch.MARKER));
+
+        assertThatThrownBy(() -> restored(file(0, stable(4)), lie)).hasMessageContaining("gives another state");
+    }
+
+    private void atLevelWithMarkers() {
+        scenario = Scenario.minbft(3)
+                .versions(Versions.newest())
+                .limit(Limit.CHECKPOINT_INTERVAL, 4)
+                .played(0, 1, 2)
+                .start();
     }
 
     /** A backup with PREPAREs of view 0: one batch, and null batches up to {@code last}. */

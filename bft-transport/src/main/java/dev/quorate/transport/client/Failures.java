@@ -5,6 +5,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ final class Failures {
     static Throwable ofChange(Throwable failure, SignedChange change, ClusterConfig inForce) {
         if (!(failure instanceof InvocationException refusal)
                 || refusal.reason() != Reason.REFUSED
-                || inForce.versions().level() < 2) {
+                || !inForce.versions().has(Versions.Feature.REFUSALS_WITHOUT_REASON)) {
             return failure;
         }
         String reason = "another change is about to be in force: make this one anew after it";

@@ -146,12 +146,10 @@ public final class Backlog {
     /** The position up to which all committed digests are known. */
     private SequenceNumber known() {
         SequenceNumber known = execution.scheduled();
-        for (Map.Entry<SequenceNumber, Entry> entry :
-                entries.tailMap(known, false).entrySet()) {
-            if (!entry.getKey().equals(known.next()) || entry.getValue().digest == null) {
-                break;
-            }
-            known = entry.getKey();
+        for (Entry entry = entries.get(known.next());
+                entry != null && entry.digest != null;
+                entry = entries.get(known.next())) {
+            known = window.endOf(known.next(), entry.digest);
         }
         return known;
     }
@@ -176,7 +174,7 @@ public final class Backlog {
                         : log.batch(at, digest).orElse(null);
                 decided.put(at, digest);
             }
-            at = at.next();
+            at = window.endOf(at, digest).next();
         }
         if (!decided.isEmpty()) {
             proceed();
@@ -305,15 +303,17 @@ public final class Backlog {
 
     // --- the others
 
-    /** A peer asks what is committed after a position. */
+    /** A peer asks what is committed after a position. The answer leaves out the void positions after a marker. */
     public void onFetchCommitted(Verified<FetchCommitted> received, Log log) {
         FetchCommitted fetch = received.message();
         SequenceNumber from = fetch.after().next();
         List<Digest> digests = new ArrayList<>();
-        for (Optional<Digest> next = decided(from, log);
+        SequenceNumber at = from;
+        for (Optional<Digest> next = decided(at, log);
                 next.isPresent() && digests.size() < positions / 2;
-                next = decided(from.plus(digests.size()), log)) {
+                next = decided(at, log)) {
             digests.add(next.get());
+            at = window.endOf(at, next.get()).next();
         }
         if (mayGive(fetch.replica(), (long) digests.size() * Digest.LENGTH)) {
             effects.add(new Effect.Send(fetch.replica(), sealer.seal(new Committed(self, from, digests))));

@@ -3,6 +3,7 @@ package dev.quorate.core.smr.execution;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -65,8 +66,8 @@ public final class CheckpointRequests {
 
     /** Executes a request in the batch at {@code at}. The result is a sequence number (8 bytes). */
     Result execute(Request request, SequenceNumber at) {
-        boolean isForBackup =
-                config.versions().level() >= 2 && !request.operation().isEmpty();
+        boolean isForBackup = config.versions().has(Versions.Feature.BACKUPS)
+                && !request.operation().isEmpty();
         if (isForBackup && !mayBackUp(request.client())) {
             return refused("this client does not have the right to take backups");
         } else if (isForBackup && !request.operation().equals(fingerprint())) {

@@ -25,6 +25,7 @@ import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.wire.Batches;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,6 +82,9 @@ public final class Execution {
 
     private SequenceNumber scheduled = SequenceNumber.ZERO;
     private SequenceNumber executed = SequenceNumber.ZERO;
+    /** The positions after the last marker are void up to here. No state records this: they end at a checkpoint. */
+    private SequenceNumber voidUpTo = SequenceNumber.ZERO;
+
     private long requestsScheduled;
     /** The agreed time of the last batch that had one: replicated state. */
     private long timeMillis;
@@ -144,11 +148,16 @@ public final class Execution {
     public void advance(Function<SequenceNumber, Optional<Batch>> committed) {
         while (!installing && !isAtCheckpoint() && !hasEnded()) {
             SequenceNumber next = scheduled.next();
-            Optional<Batch> batch = committed.apply(next);
+            boolean isVoid = !next.isAfter(voidUpTo);
+            Optional<Batch> batch = isVoid ? Optional.of(Batches.nullBatch()) : committed.apply(next);
             if (batch.isEmpty() || waitsForStable()) {
                 return;
             }
             schedule(next, batch.get());
+            if (!isVoid) { // Another batch may be committed at a void position, and peers must not hear otherwise.
+                history.add(next, batch.get());
+                voidUpTo = window.endOf(next, batch.get().digest());
+            }
         }
     }
 
@@ -212,7 +221,6 @@ public final class Execution {
             }
         }
         scheduled = at;
-        history.add(at, batch);
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
         effects.add(new Effect.Execute(at, operations, epochEnd.migrationAt(at)));
@@ -334,6 +342,7 @@ public final class Execution {
         installing = false;
         scheduled = at;
         executed = at;
+        voidUpTo = at;
         history.startOver();
         checkpointRequests.onInstalled();
         unstable.startOver();

@@ -29,7 +29,7 @@ public final class History {
         this.maxBytes = maxBytes;
     }
 
-    /** {@code batch} is executed at {@code at}, the position after the last one. */
+    /** {@code batch} is executed at {@code at}, after all earlier ones. */
     void add(SequenceNumber at, Batch batch) {
         batches.put(at, new Batch(Optional.empty(), List.of(), ProposedValues.NONE, batch.encoded(), batch.digest()));
         bytes += size(batch);

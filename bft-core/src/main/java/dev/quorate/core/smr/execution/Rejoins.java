@@ -5,6 +5,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
@@ -29,7 +30,7 @@ import java.util.TreeSet;
  * counts as faulty. Its REJOIN is ordered like a request and ends the epoch. Earlier messages do not count in the next epoch,
  * so there it is a member like any other.
  *
- * <p>Bound: one REJOIN of each replica waits, and one is ordered in an epoch. Epochs that end for the same replica are at least
+ * <p>Bound: one REJOIN of each replica waits, and one is ordered in an epoch. Below level 3, epochs that end for the same replica are at least
  * {@value #WINDOWS} windows apart, so that a faulty one cannot keep the cluster busy with this.
  */
 public final class Rejoins {
@@ -83,7 +84,7 @@ public final class Rejoins {
         this.end = end;
         this.sealer = sealer;
         this.effects = effects;
-        this.distance = WINDOWS * window.length();
+        this.distance = config.versions().has(Versions.Feature.CHECKPOINTS_ON_DEMAND) ? 0 : WINDOWS * window.length();
     }
 
     // --- the replica that rejoins

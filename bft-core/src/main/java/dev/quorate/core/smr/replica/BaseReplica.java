@@ -411,7 +411,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         return new ProtocolStatus(
                 parts.view(),
                 parts.primary(),
-                ordered(),
+                Collections.max(List.of(ordered(), parts.execution.executed())),
                 parts.execution.executed(),
                 parts.window.low(),
                 parts.pool.size(),

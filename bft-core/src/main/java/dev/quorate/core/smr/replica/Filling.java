@@ -1,22 +1,36 @@
 package dev.quorate.core.smr.replica;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
+import dev.quorate.core.message.Batch;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.wire.Batches;
 
 /**
- * Gets an idle cluster to its next checkpoint: the primary fills the positions up to it, with null batches if no request waits.
- * A replica needs that to {@linkplain OrderlyStop stop}, and a client to get a proof.
+ * Decides when the primary heads for the next checkpoint without waiting for load, and with what. From level 3 on it proposes one
+ * {@linkplain Batch#MARKER marker}. Below, it fills each position, with a null batch if no request waits.
  *
- * <p>Budget: one request costs up to {@code K} null batches, so the primary rests after each fill before it begins one for
- * clients. All clients together get at most {@value #POSITIONS_PER_TICK} null batches for each status interval of rest.
+ * <p>A replica needs a checkpoint to {@linkplain OrderlyStop stop}, and a client to get a proof or a backup. Replicas also need one
+ * if views keep changing: each view adds to memory and store, and only a stable checkpoint lets them drop that.
+ *
+ * <p>Budget: a checkpoint costs a snapshot, so the primary rests after each fill before it begins one for clients. All clients
+ * together get at most {@value #POSITIONS_PER_TICK} null batches for each status interval of rest, or one marker for
+ * {@value #TICKS_PER_MARKER} intervals.
  */
 final class Filling {
     /** The rest lasts one status interval for this many positions between two checkpoints. */
     private static final int POSITIONS_PER_TICK = 22;
 
+    /** The longest rest after a marker, whose cost does not grow with the distance between checkpoints. */
+    private static final int TICKS_PER_MARKER = 3;
+
+    /** A fill begins when so many views were entered with the same stable checkpoint. */
+    private static final int MOST_VIEWS = 3;
+
+    private final Batch filler;
     private final Window window;
     private final Execution execution;
     private final long restTicks;
@@ -31,21 +45,50 @@ final class Filling {
 
     private long awaitedTicks;
 
-    Filling(Limits limits, Window window, Execution execution) {
+    /** The stable checkpoint when the last view was entered, and how many views were entered with it. */
+    private SequenceNumber stableAtEntry = SequenceNumber.ZERO;
+
+    private long views;
+
+    Filling(ClusterConfig config, Window window, Execution execution) {
         this.window = window;
         this.execution = execution;
-        this.restTicks = 1L + (limits.get(Limit.CHECKPOINT_INTERVAL) - 1) / POSITIONS_PER_TICK;
+        this.filler =
+                config.versions().has(Versions.Feature.CHECKPOINTS_ON_DEMAND) ? Batch.MARKER : Batches.nullBatch();
+        long ticks = 1L + (config.limits().get(Limit.CHECKPOINT_INTERVAL) - 1) / POSITIONS_PER_TICK;
+        this.restTicks = filler.isMarker() ? Math.min(ticks, TICKS_PER_MARKER) : ticks;
+        if (filler.isMarker() && config.usig().isPresent() && config.epoch().renewals() > 0) {
+            // A faulty replica can end each epoch at its first checkpoint. MinBFT needs an earlier one to move the
+            // starts.
+            upTo = window.checkpointAtOrAbove(window.low().next());
+        }
+    }
+
+    /** What the primary proposes to get nearer to the next checkpoint, for whichever reason. */
+    Batch filler() {
+        return filler;
     }
 
     /** Fills up to the checkpoint that covers {@code at}, at once. */
     void begin(SequenceNumber at) {
-        upTo = window.checkpointAtOrAbove(at);
-        ticksToRest = restTicks;
+        if (!covers(at)) {
+            upTo = window.checkpointAtOrAbove(at);
+            ticksToRest = restTicks;
+        }
+    }
+
+    /** A view was entered. */
+    void onEntered() {
+        views = window.low().equals(stableAtEntry) ? views + 1 : 1;
+        stableAtEntry = window.low();
+        if (views >= MOST_VIEWS) {
+            begin(stableAtEntry.next());
+        }
     }
 
     /** After every event: begins the fill that clients wait for, unless it is time to rest. */
     void beginIfWanted() {
-        if (ticksToRest == 0 && isAhead(wanted()) && wanted().isAfter(upTo)) {
+        if (ticksToRest == 0 && isAhead(wanted())) {
             begin(wanted());
         }
     }

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 
 /**
  * The {@link Footprint} of what the current primary has proposed. A window has {@link Limit#WINDOW_BYTES}, shared out among its
- * sections, each of which ends with a checkpoint. Once a section's share is used up, a correct primary fills the section with
- * null batches, so that the checkpoint comes and frees the memory. Backups refuse what goes beyond that.
+ * sections, each of which ends with a checkpoint. Once a section's share is used up, a correct primary {@linkplain Filling fills}
+ * the section, so that the checkpoint comes and frees the memory. Backups refuse what goes beyond that.
  *
  * <p>What counts is the position alone, not where a replica's stable checkpoint is: so primary and backups always agree. A
  * backup that has missed some proposals counts less than the primary, never more. What a NEW-VIEW proposes again, and what is

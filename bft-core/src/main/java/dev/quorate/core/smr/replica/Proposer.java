@@ -40,11 +40,6 @@ public final class Proposer {
         default Optional<Batch> ownBatch(SequenceNumber at) {
             return Optional.empty();
         }
-
-        /** Whether the protocol needs positions after {@code last} filled. They get null batches if nothing waits. */
-        default boolean needsMoreThan(SequenceNumber last) {
-            return false;
-        }
     }
 
     /** Requests for which the service has been asked to predict. */
@@ -58,6 +53,10 @@ public final class Proposer {
     private final int maxBytes;
     private final Pipeline pipeline;
     private SequenceNumber lastProposed = SequenceNumber.ZERO;
+    /** The position of the last marker that this replica proposed in this view, and how many positions it voids. */
+    private SequenceNumber lastMarker = SequenceNumber.ZERO;
+
+    private long voided;
     /** Null if the service is not being asked. */
     private Asked asked;
 
@@ -81,10 +80,11 @@ public final class Proposer {
         this.pipeline = new Pipeline(Math.min(limits.get(Limit.PIPELINE_DEPTH), limits.get(Limit.WINDOW)));
     }
 
-    /** A new view has begun with proposals up to {@code last}, or another state was installed. */
+    /** A new view has begun with proposals that take up the positions up to {@code last}, or another state was installed. */
     public void continueAfter(SequenceNumber last) {
         SequenceNumber stable = parts.window.low();
         lastProposed = last.isAfter(stable) ? last : stable;
+        lastMarker = SequenceNumber.ZERO;
         asked = null;
         lastRejoin = Optional.empty();
         pipeline.startOver();
@@ -106,19 +106,24 @@ public final class Proposer {
         Optional<Verified<Rejoin>> rejoin = parts.rejoins.next();
         while (asked == null && rejoin.isPresent() && !rejoin.equals(lastRejoin) && mayPropose()) {
             if (!hasRoom()) {
-                propose(Batches.nullBatch());
+                propose(parts.filling.filler());
                 continue;
             }
             lastRejoin = rejoin;
             propose(Batches.of(rejoin.get()));
         }
-        // On the way to the epoch's end or to a checkpoint, requests take the positions that null batches would get.
+        // On the way to the epoch's end or to a checkpoint, requests take the positions that null batches would get. A
+        // marker goes before them: it gets there in one step.
         boolean ends =
                 parts.epochEnd.needsMoreThan(lastProposed) && (!hasFilled || !parts.epochEnd.isFarFrom(lastProposed));
         boolean hurries = ends || needsCheckpoint();
-        while (asked == null && parts.pool.hasReady() && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
+        boolean marks = hurries && parts.filling.filler().isMarker();
+        while (asked == null
+                && !marks
+                && parts.pool.hasReady()
+                && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
             if (!hasRoom()) {
-                propose(Batches.nullBatch());
+                propose(parts.filling.filler());
                 continue;
             }
             List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, maxBytes);
@@ -133,15 +138,15 @@ public final class Proposer {
         }
         while (asked == null && ends && parts.epochEnd.needsMoreThan(lastProposed) && mayFill()) {
             hasFilled = true;
-            propose(Batches.nullBatch());
+            propose(parts.filling.filler());
         }
         while (asked == null && needsCheckpoint() && mayFill()) {
-            propose(Batches.nullBatch());
+            propose(parts.filling.filler());
         }
     }
 
     private boolean needsCheckpoint() {
-        return parts.filling.needsMoreThan(lastProposed) || ordering.needsMoreThan(lastProposed);
+        return parts.filling.needsMoreThan(lastProposed);
     }
 
     /** A status interval has passed. */
@@ -209,14 +214,20 @@ public final class Proposer {
     }
 
     private void propose(Batch batch) {
-        lastProposed = lastProposed.next();
-        if (!batch.requests().isEmpty()) {
-            pipeline.onProposed(lastProposed, parts.readings.wallClockMillis());
+        SequenceNumber at = lastProposed.next();
+        lastProposed = parts.window.endOf(at, batch.digest());
+        if (batch.isMarker()) {
+            lastMarker = at;
+            voided = lastProposed.value() - at.value();
+        } else if (!batch.requests().isEmpty()) {
+            pipeline.onProposed(at, parts.readings.wallClockMillis());
         }
-        ordering.propose(lastProposed, batch);
+        ordering.propose(at, batch);
     }
 
+    /** Void positions do not count, so that requests need not wait until a marker is committed. */
     private long openProposals() {
-        return Math.max(0, lastProposed.value() - parts.execution.scheduled().value());
+        SequenceNumber scheduled = parts.execution.scheduled();
+        return Math.max(0, lastProposed.value() - scheduled.value() - (lastMarker.isAfter(scheduled) ? voided : 0));
     }
 }

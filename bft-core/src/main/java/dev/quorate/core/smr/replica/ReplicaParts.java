@@ -131,7 +131,7 @@ public final class ReplicaParts {
         proofSource = new ProofSource(config, self, sealer, checkpoints, effects);
         backupSource = new BackupSource(config, self, sealer, checkpoints, execution.checkpointRequests(), effects);
         watches = new HeldWatches(self, limits, sealer, execution, effects, checkpoints::hasDiverged);
-        filling = new Filling(limits, window, execution);
+        filling = new Filling(config, window, execution);
         replayCheck = new ReplayCheck(self, sealer, window, effects);
         judge = new PrimaryJudge(self, quorums, limits, synchronizer, window, pool);
     }
@@ -227,6 +227,7 @@ public final class ReplicaParts {
     public void onEntered() {
         judge.onEntered(execution.requestsScheduled());
         rejoins.startOver();
+        filling.onEntered();
     }
 
     /**

@@ -123,6 +123,25 @@ class EarlierReleasesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"3ca4e206-pbft", "3ca4e206-minbft"})
+    void theLevelIsRaisedRightAfterTheUpgrade(String release) throws Exception {
+        KvFolder folder = unpack(release);
+        start(folder);
+        try (KvClient kv = connect(folder)) {
+            await(kv.size());
+            Cli.Ended raised = Cli.run("upgrade", "level", directory.toString(), "3");
+            assertThat(raised.exitCode()).as("%s", raised).isZero();
+            await(kv.put(bytes("new"), bytes("at level 3")));
+        }
+
+        restart(folder);
+        try (KvClient kv = connect(folder)) {
+            requireAllThatWasWritten(kv);
+            assertThat(await(kv.get(bytes("new")))).contains(bytes("at level 3"));
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = "58424897-minbft")
     void theStoresAreRestoredWithoutAStart(String release) throws Exception {
         Path old = unpack(release).path();

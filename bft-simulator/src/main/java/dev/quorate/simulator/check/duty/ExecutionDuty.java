@@ -27,6 +27,9 @@ final class ExecutionDuty extends Duty {
     private SequenceNumber scheduled = SequenceNumber.ZERO;
 
     private SequenceNumber executed = SequenceNumber.ZERO;
+    /** The positions below this one that were not executed yet are void, because a committed marker was. */
+    private SequenceNumber afterVoid = SequenceNumber.ZERO;
+
     /** The highest position whose results it has sent to a client, in any run since it had its store. */
     private SequenceNumber acknowledged = SequenceNumber.ZERO;
     /** The positions with a RESULTS record. */
@@ -40,6 +43,7 @@ final class ExecutionDuty extends Duty {
     void began(Event.Recovered memory) {
         scheduled = SequenceNumber.ZERO;
         executed = SequenceNumber.ZERO;
+        afterVoid = SequenceNumber.ZERO;
         acknowledged = memory.amnesic() ? SequenceNumber.ZERO : acknowledged;
         recorded.clear();
         results = Optional.empty();
@@ -104,14 +108,20 @@ final class ExecutionDuty extends Duty {
             run.breaks(Invariant.WINDOW, "executes " + at + " while its stable checkpoint is " + run.stable);
         }
         scheduled = at;
-        if (run.knows
+        if (afterVoid.isAfter(at)) {
+            if (!batch.requests().isEmpty()) {
+                run.breaks(Invariant.EXECUTES_IN_ORDER, "executes " + batch.requests() + " at the void position " + at);
+            }
+            return;
+        }
+        run.knows
                 .committedBatch(at)
                 .filter(committed -> contains(committed, batch.requests()))
-                .isEmpty()) {
-            run.breaks(
-                    Invariant.COMMIT_QUORUM,
-                    "executes " + batch.requests() + " at " + at + ", where no such batch is committed");
-        }
+                .ifPresentOrElse(
+                        committed -> afterVoid = run.knows.after(at, committed.digest()),
+                        () -> run.breaks(
+                                Invariant.COMMIT_QUORUM,
+                                "executes " + batch.requests() + " at " + at + ", where no such batch is committed"));
     }
 
     /** Whether the batch has these requests in this order. It may have others, which are skipped. */
@@ -128,8 +138,10 @@ final class ExecutionDuty extends Duty {
     @Override
     void sends(Verified<? extends Message> own, boolean isNew) {
         if (own.message() instanceof Committed report) {
-            for (int i = 0; i < report.digests().size(); i++) {
-                commits(report.from().plus(i), report.digests().get(i), "tells a peer that it has committed ");
+            SequenceNumber at = report.from();
+            for (Digest digest : report.digests()) {
+                commits(at, digest, "tells a peer that it has committed ");
+                at = run.knows.after(at, digest);
             }
         } else if (own.message() instanceof Checkpoint checkpoint && isNew) {
             hasReachedEnd |= checkpoint.next().isPresent();
@@ -145,6 +157,7 @@ final class ExecutionDuty extends Duty {
                         "goes back from " + scheduled + " to the state at " + install.sequenceNumber());
             }
             scheduled = install.sequenceNumber();
+            afterVoid = scheduled;
         } else if (answersRead(effect)) {
             reads();
         } else if (effect instanceof Effect.SendToClient && results.isPresent()) {

@@ -1,6 +1,8 @@
 package dev.quorate.simulator.check.duty;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
@@ -52,13 +54,15 @@ final class Knowledge {
     private final ReplicaId self;
     private final Quorums quorums;
     private final Epoch epoch;
+    private final long checkpointInterval;
     private final Map<Digest, Held> batches = new HashMap<>();
     private final Map<Long, Position> positions = new HashMap<>();
 
-    Knowledge(ReplicaId self, Quorums quorums, Epoch epoch) {
+    Knowledge(ReplicaId self, Quorums quorums, ClusterConfig config) {
         this.self = self;
         this.quorums = quorums;
-        this.epoch = epoch;
+        this.epoch = config.epoch();
+        this.checkpointInterval = config.limits().get(Limit.CHECKPOINT_INTERVAL);
         add(Batches.nullBatch(), 0);
     }
 
@@ -84,8 +88,10 @@ final class Knowledge {
         } else if (message instanceof Checkpoint m) {
             at(m.sequenceNumber()).checkpoints.add(new State(m.root(), m.next()), m.replica());
         } else if (message instanceof Committed m && !m.replica().equals(self)) {
-            for (int i = 0; i < m.digests().size(); i++) {
-                at(m.from().value() + i).reports.add(m.digests().get(i), m.replica());
+            SequenceNumber at = m.from();
+            for (Digest digest : m.digests()) {
+                at(at).reports.add(digest, m.replica());
+                at = after(at, digest);
             }
         }
     }
@@ -105,6 +111,12 @@ final class Knowledge {
     /** MinBFT: a vote counts only once its turn has come. */
     void addHandled(CertifiedStream.Entry vote) {
         at(vote.ballot.orElseThrow().at()).handledVotes.add(vote);
+    }
+
+    /** The first position after a batch that is not void: a marker voids those up to the next checkpoint. */
+    SequenceNumber after(SequenceNumber at, Digest batch) {
+        boolean isMarker = batch.equals(Batch.MARKER.digest());
+        return at.plus(1 + (isMarker ? Math.floorMod(-at.value(), checkpointInterval) : 0));
     }
 
     Optional<Held> batch(Digest digest) {

@@ -53,7 +53,7 @@ final class ReplicaRun {
         this.continues = continues;
         this.facts = facts;
         this.epoch = facts.of(config.epoch().code());
-        this.knows = new Knowledge(self, quorums, config.epoch());
+        this.knows = new Knowledge(self, quorums, config);
         this.view = began.status().view();
         this.stable = began.status().stable();
         this.breaches = breaches;
