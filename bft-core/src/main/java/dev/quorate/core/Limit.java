@@ -67,8 +67,20 @@ public enum Limit {
     STATUS_INTERVAL("statusIntervalMillis", 100, 10, 600_000, "ms", "how often a replica that lacks something asks"),
     IDLE_STATUS_INTERVAL(
             "idleStatusIntervalMillis", 1_000, 10, 600_000, "ms", "how often an idle replica says where it is"),
-    VIEW_TIMEOUT("viewTimeoutMillis", 1_000, 50, 600_000, "ms", "how long a request or a NEW-VIEW may take at first"),
-    CLIENT_RETRY("clientRetryMillis", 500, 10, 600_000, "ms", "when a client first sends its request to all replicas"),
+    VIEW_TIMEOUT(
+            "viewTimeoutMillis",
+            1_000,
+            50,
+            600_000,
+            "ms",
+            "how long a primary may be silent at first; its term lasts three times that"),
+    CLIENT_RETRY(
+            "clientRetryMillis",
+            500,
+            10,
+            600_000,
+            "ms",
+            "when a client first asks all replicas; it complains of calls that take half that"),
     CLIENT_TIMEOUT("clientTimeoutMillis", 10_000, 10, 3_600_000, "ms", "when a client's invocation gives up");
 
     private final String configName;

@@ -1,5 +1,6 @@
 package dev.quorate.monitor;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaListener;
@@ -37,6 +38,7 @@ public final class ReplicaMeters implements ReplicaListener {
     private final Counter transferredBytes;
     private final Counter viewChanges;
     private final Counter suspicions;
+    private final Counter complaints;
     private final Counter divergences;
     /** When each request arrived, and then when it was ordered. Only the listener's thread uses it. */
     private final Map<RequestKey, Long> since = new LinkedHashMap<>();
@@ -50,6 +52,7 @@ public final class ReplicaMeters implements ReplicaListener {
         transferredBytes = counter("quorate.state.transfer.bytes", "Bytes of states that were fetched");
         viewChanges = counter("quorate.view.changes", "Views that the replica has entered");
         suspicions = counter("quorate.suspicions", "How often the replica found fault with a peer");
+        complaints = counter("quorate.complaints", "Clients that complained of slow calls, once in each view");
         divergences = counter("quorate.divergences", "How often its state differed from the quorum's: look into it");
     }
 
@@ -122,6 +125,11 @@ public final class ReplicaMeters implements ReplicaListener {
     @Override
     public void peerSuspected(ReplicaId peer, String reason) {
         suspicions.increment();
+    }
+
+    @Override
+    public void clientComplained(ClientId client) {
+        complaints.increment();
     }
 
     @Override

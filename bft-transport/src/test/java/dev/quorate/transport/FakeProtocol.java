@@ -43,6 +43,7 @@ public final class FakeProtocol implements ReplicaProtocol {
                 new SequenceNumber(2),
                 new SequenceNumber(1),
                 events.size(),
+                !events.isEmpty(),
                 0,
                 0,
                 0,

@@ -39,8 +39,8 @@ import java.util.TreeSet;
  * <p>Before its first request it asks the replicas which session id it may use: see {@link RequestId}. If its session
  * is evicted, it asks again, and goes on with a new one.
  *
- * <p>Now and then a request goes to all from the start: otherwise the backups could not tell how long a primary lets
- * requests wait.
+ * <p>While its calls are slow, it {@linkplain Complaints complains}. It never waits for one replica much longer than for the others:
+ * see {@link CallTimes#hedge}.
  *
  * <p>Invocations for which the {@link CongestionWindow} has no room {@linkplain WaitingInvocations wait in a queue}.
  */
@@ -67,14 +67,14 @@ public final class ClientProtocol {
     private Sealer sealer;
     private int maxOutstanding;
     private Duration timeout;
-    private Duration samplePeriod;
     private boolean fastReads;
     private PendingReads reads;
 
     /** What this event has started: its requests have the last numbers, and are sealed together. */
     private final List<Started> started = new ArrayList<>();
 
-    private final OutstandingRequests outstanding = new OutstandingRequests();
+    private final CallTimes times = new CallTimes();
+    private final OutstandingRequests outstanding = new OutstandingRequests(times);
     private final WaitingInvocations waiting = new WaitingInvocations();
     /** Invocations that are being read, and whose deadlines have not passed. */
     private final Set<Long> readInvocations = new TreeSet<>();
@@ -87,7 +87,9 @@ public final class ClientProtocol {
     /** The replicas to which the channel broke. */
     private final Set<ReplicaId> disconnected = new TreeSet<>();
 
-    private final PendingProofs proofs = new PendingProofs(disconnected);
+    private final PendingProofs proofs = new PendingProofs(times, disconnected);
+    private final WholeResults wholes = new WholeResults(times, disconnected);
+    private final Complaints complaints;
     private final PendingWatches watches;
 
     /** The id that the client proposes, or the one that it uses. */
@@ -97,16 +99,9 @@ public final class ClientProtocol {
     /** Whether they have answered, and the session was not evicted since. */
     private boolean open;
 
-    /** The time of the current event. */
-    private long nowNanos;
-
     private long lastInvocation;
     private long lastNumber;
     private View view;
-    /** Whether the next request goes to all replicas from the start. */
-    private boolean sampleNext;
-
-    private boolean samplingStarted;
 
     /** A new session. No other one of this client may have the same id; a clock reading will do, even a wrong one. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer) {
@@ -118,7 +113,8 @@ public final class ClientProtocol {
         this.self = self;
         this.session = session;
         this.parts = parts;
-        this.watches = new PendingWatches(self, session, disconnected);
+        this.watches = new PendingWatches(self, session, times, disconnected);
+        this.complaints = new Complaints(self, times, outstanding);
         configure(config, sealer);
         this.accepted = new AcceptedResults(maxOutstanding);
     }
@@ -130,7 +126,10 @@ public final class ClientProtocol {
         weakQuorum = quorums.weak();
         fastReads = config.fastReads();
         replyQuorum = parts.requestQuorum(quorums, fastReads);
-        reads = new PendingReads(config, self, session, by, parts, disconnected);
+        times.configure(config);
+        complaints.configure(config, by);
+        wholes.configure(n);
+        reads = new PendingReads(config, self, session, by, parts, times, disconnected);
         proofs.configure(config, by);
         watches.configure(config, by, parts.watchQuorum(quorums), replyQuorum);
         sealer = by;
@@ -138,7 +137,6 @@ public final class ClientProtocol {
         outstanding.configure(config.limits());
         waiting.configure(config.limits());
         timeout = config.limits().period(Limit.CLIENT_TIMEOUT);
-        samplePeriod = config.limits().period(Limit.VIEW_TIMEOUT);
     }
 
     /** Continues the session in the next epoch: resends outstanding requests, and counts their replies from zero. */
@@ -147,7 +145,7 @@ public final class ClientProtocol {
         configure(next.config(), next.sealer());
         views.clear();
         disconnected.clear();
-        outstanding.startOver(sealer, nowNanos, effects);
+        outstanding.startOver(sealer, effects);
         startWaiting(effects); // The new configuration may allow more outstanding requests.
         unanswered.forEach(read -> order(read, effects));
         proofs.startOver(effects);
@@ -170,7 +168,7 @@ public final class ClientProtocol {
      * @param nanos a reading of the monotonic clock on which the timers run
      */
     public List<ClientEffect> handle(ClientEvent event, long nanos) {
-        nowNanos = nanos;
+        times.setClock(nanos);
         List<ClientEffect> effects = new ArrayList<>();
         if (!asked) {
             ask(effects);
@@ -214,16 +212,15 @@ public final class ClientProtocol {
 
     private void onTimer(ClientTimer timer, List<ClientEffect> effects) {
         switch (timer.kind()) {
-            case RETRY -> outstanding.onTimer(nowNanos, effects);
+            case RETRY -> outstanding.onTimer(effects);
             case DEADLINE -> giveUp(timer.number(), InvocationException.Reason.TIMEOUT, effects);
             case READ -> reads.expired(timer.number(), effects).ifPresent(failed -> order(failed, effects));
             case PROOF -> proofs.onTimer(timer.number(), effects);
             case WATCH -> watches.onRetry(timer.number(), effects);
             case WATCH_END -> watches.onWaitOver(timer.number(), effects);
-            case SAMPLE -> {
-                sampleNext = true;
-                samplingStarted = false;
-            }
+            case WATCH_HEDGE -> watches.onHedge(timer.number(), effects);
+            case WHOLE -> wholes.onTimer(outstanding.get(timer.number()), effects);
+            case COMPLAIN -> complaints.onTimer(session, effects);
         }
     }
 
@@ -253,7 +250,7 @@ public final class ClientProtocol {
             effects.add(new ClientEffect.Fail(invoke.ticket(), InvocationException.Reason.OVERLOADED));
             return false;
         }
-        waiting.add(invocation, invoke, nowNanos);
+        waiting.add(invocation, invoke, times.now());
         startWaiting(effects);
         return true;
     }
@@ -267,7 +264,7 @@ public final class ClientProtocol {
         }
         while (!waiting.isEmpty() && room() > 0 && outstanding.hasRoom()) {
             long next = waiting.first();
-            if (waiting.shedsFirst(nowNanos)) {
+            if (waiting.shedsFirst(times.now())) {
                 effects.add(new ClientEffect.StopTimer(deadline(next)));
                 giveUp(next, InvocationException.Reason.OVERLOADED, effects);
             } else {
@@ -283,7 +280,7 @@ public final class ClientProtocol {
 
     private void read(ClientEvent.Read read, List<ClientEffect> effects) {
         ClientEvent.Invoke invoke = new ClientEvent.Invoke(read.ticket(), read.operation());
-        if (!fastReads || !reads.mayStart()) {
+        if (!fastReads || !reads.admitsNext()) {
             invoke(invoke, effects);
             return;
         }
@@ -341,7 +338,7 @@ public final class ClientProtocol {
         Verified<Request> question =
                 sealer.seal(new Request(new RequestId(self, session, RequestId.QUESTION), Bytes.EMPTY));
         effects.add(new ClientEffect.SendToAll(question));
-        outstanding.add(new Outstanding(NO_INVOCATION, NO_INVOCATION, question), nowNanos, effects);
+        outstanding.add(new Outstanding(NO_INVOCATION, NO_INVOCATION, question), effects);
     }
 
     private void start(long invocation, ClientEvent.Invoke invoke) {
@@ -364,28 +361,18 @@ public final class ClientProtocol {
     private void send(Started invocation, Verified<Request> request, List<ClientEffect> effects) {
         // Without a channel to the primary, waiting for the timer would only lose time.
         effects.add(
-                takeSample(effects) || disconnected.contains(view.primary(n))
+                disconnected.contains(view.primary(n))
                         ? new ClientEffect.SendToAll(request)
                         : new ClientEffect.Send(view.primary(n), request));
-        outstanding.add(new Outstanding(invocation.invocation(), invocation.ticket(), request), nowNanos, effects);
-    }
-
-    /** Whether it is time to send a request to all replicas from the start. */
-    private boolean takeSample(List<ClientEffect> effects) {
-        boolean sample = sampleNext;
-        sampleNext = false;
-        if (!samplingStarted) {
-            samplingStarted = true;
-            effects.add(new ClientEffect.StartTimer(new ClientTimer(ClientTimer.Kind.SAMPLE, 0), samplePeriod));
-        }
-        return sample;
+        outstanding.add(new Outstanding(invocation.invocation(), invocation.ticket(), request), effects);
+        complaints.watch(effects);
     }
 
     /** What only the primary may have heard of is sent to all, and a read that needs this replica is ordered. */
     private void disconnect(ReplicaId replica, List<ClientEffect> effects) {
         disconnected.add(replica);
         if (replica.equals(view.primary(n))) {
-            outstanding.loseAll(nowNanos, effects);
+            outstanding.loseAll(effects);
         }
         reads.hopeless(effects).forEach(failed -> order(failed, effects));
         proofs.onChannelChanged(replica, effects);
@@ -409,10 +396,20 @@ public final class ClientProtocol {
 
     private void receive(Reply reply, List<ClientEffect> effects) {
         RequestId id = reply.request();
+        if (complaints.isProbe(id)) {
+            // Ordinary replies show that the new primary has the requests. A probe's answer does not.
+            ReplicaId before = view.primary(n);
+            believeView(reply);
+            if (!view.primary(n).equals(before)) {
+                outstanding.redirect(view.primary(n), effects);
+            }
+            complaints.onAnswer(reply.replica(), effects);
+        }
         if (!isOwn(id)) {
             return;
         }
         believeView(reply);
+        wholes.onReply(reply.replica());
         Outstanding request = outstanding.get(id.number());
         if (request == null) {
             nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
@@ -423,24 +420,18 @@ public final class ClientProtocol {
         if (agreed == null) {
             return;
         }
-        outstanding.onExecuted(request, nowNanos, effects);
+        if (request.state != Outstanding.State.EXECUTED && !id.isQuestion()) {
+            complaints.onExecuted(request);
+        }
+        outstanding.onExecuted(request, effects);
         if (agreed.whole().isPresent()) {
+            wholes.onComplete(request, reply.replica(), effects);
             judge(id.number(), agreed.digest(), request, effects);
             complete(id.number(), request, agreed.whole().get(), effects);
         } else {
-            askForWhole(request, effects);
+            wholes.onMissing(request, effects);
         }
         startWaiting(effects);
-    }
-
-    /** Enough replicas vouch for a result, but none has sent it in full. If the chosen one cannot, asks them all. */
-    private void askForWhole(Outstanding request, List<ClientEffect> effects) {
-        ReplicaId chosen = Reply.chosen(request.id(), n);
-        boolean saidSomethingElse = request.replies.containsKey(chosen);
-        if (!request.askedForWhole && (saidSomethingElse || disconnected.contains(chosen))) {
-            request.askedForWhole = true;
-            effects.add(new ClientEffect.SendToAll(request.request));
-        }
     }
 
     /**
@@ -475,10 +466,8 @@ public final class ClientProtocol {
     }
 
     private void complete(long number, Outstanding request, Result result, List<ClientEffect> effects) {
-        outstanding.remove(request, nowNanos, effects);
-        RequestId id = request.id();
-        if (numberOf.remove(request.invocation) != null
-                && !proofs.onResult(request.invocation, id, result, request.replies.keySet(), effects)) {
+        outstanding.remove(request, effects);
+        if (numberOf.remove(request.invocation) != null && !proofs.onResult(request, result, effects)) {
             effects.add(new ClientEffect.StopTimer(deadline(request.invocation)));
             effects.add(new ClientEffect.Complete(request.ticket, result));
         }

@@ -16,10 +16,14 @@ public record ClientTimer(Kind kind, long number) {
         READ,
         /** Time to ask the next replica for the proof of that invocation. */
         PROOF,
-        /** Time to send a request to all replicas from the start once more; number 0. */
-        SAMPLE,
+        /** Time to ask the next replica for the whole result of the request of that number. */
+        WHOLE,
+        /** Time to check whether the session's calls are slow; number 0. */
+        COMPLAIN,
         /** Time to repeat the watch with that ticket where it is needed. */
         WATCH,
+        /** The last replicas have had their time to answer the watch with that ticket. */
+        WATCH_HEDGE,
         /** The watch with that ticket has waited as long as its caller wants. */
         WATCH_END
     }

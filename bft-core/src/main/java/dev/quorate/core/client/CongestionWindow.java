@@ -1,24 +1,34 @@
 package dev.quorate.core.client;
 
+import dev.quorate.core.smr.Recent;
+
 /**
  * Bounds the bytes of operations that a session has in flight, so that excess load waits in the client and not in the replicas.
  *
  * <p>This works like LEDBAT (RFC 6817). A request's latency, less the lowest latency so far, is the time that it spent in queues.
  * The window grows while that time is below a target, and shrinks while it is above. So long links alone do not shrink it.
+ *
+ * <p>Links can become slower. So while the window is at its minimum, and the session causes no queue itself, the lowest latency expires.
  */
 final class CongestionWindow {
     /** The initial and the smallest window. A session with 64 operations of up to 1 KiB is never held back. */
     static final int MIN_BYTES = 64 << 10;
 
+    /** The lowest latency counts for at least this many times the target. */
+    private static final int TARGETS_TO_EXPIRE = 8;
+
     private long bytes = MIN_BYTES;
     private long inFlight;
     private long targetNanos;
     private long baseNanos;
+    /** The lowest latency of the last moments. */
+    private Recent recent;
 
     /** Sets the target, and forgets the lowest latency: the replicas may be in other places now. */
     void configure(long targetNanos) {
         this.targetNanos = targetNanos;
         baseNanos = Long.MAX_VALUE;
+        recent = Recent.lowest(TARGETS_TO_EXPIRE * targetNanos);
     }
 
     /** Whether another request may be sent. It may exceed the window, so that a request of any size fits. */
@@ -31,8 +41,9 @@ final class CongestionWindow {
     }
 
     /** A request took this long, and was sent only once. Otherwise its latency is ambiguous (Karn's algorithm). */
-    void onMeasured(long latencyNanos) {
-        baseNanos = Math.min(baseNanos, latencyNanos);
+    void onMeasured(long latencyNanos, long now) {
+        recent.add(latencyNanos, now);
+        baseNanos = bytes == MIN_BYTES ? recent.value(now).orElseThrow() : Math.min(baseNanos, latencyNanos);
     }
 
     /** A request in flight has its result. In one round trip, the window doubles or halves at most. */

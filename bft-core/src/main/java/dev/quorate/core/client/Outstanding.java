@@ -26,12 +26,15 @@ final class Outstanding {
     /** At most one of each replica: bounded by n. */
     final Map<ReplicaId, Answer> replies = new TreeMap<>();
 
-    /** When it was last sent, in nanoseconds. */
+    /** From which replicas the whole result is awaited, and since when. */
+    final Map<ReplicaId, Long> wholeAwaited = new TreeMap<>();
+    // When it was sent first and last, and how long the replicas may work on it; in nanoseconds.
+    long firstSentAt;
     long sentAt;
+    long allowance;
 
     State state = State.IN_FLIGHT;
     boolean wasResent;
-    boolean askedForWhole;
 
     Outstanding(long invocation, long ticket, Verified<Request> request) {
         this.invocation = invocation;
@@ -53,7 +56,7 @@ final class Outstanding {
         request = again;
         state = State.IN_FLIGHT;
         replies.clear();
-        askedForWhole = false;
+        wholeAwaited.clear();
     }
 
     /** Each replica's latest reply counts: one that has restarted may know more than before. */

@@ -2,6 +2,7 @@ package dev.quorate.core.client;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.Outstanding.State;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.wire.Sealer;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
 /**
  * The requests of a session that have no result yet, and their retransmission. All times are in nanoseconds.
  *
- * <p>As in TCP (RFC 6298), there is one retransmission timer, which starts over when the oldest request gets its result. But
+ * <p>As in TCP (RFC 6298), there is one retransmission timer. It {@linkplain CallTimes#retry follows measured times}, and starts over when the oldest request gets its result. But
  * that delays no request's first retransmission beyond two timeouts: a faulty replica could release one result just before each expiry.
  *
  * <p>When the timer expires, all requests in flight count as lost. They are sent to all replicas, oldest first and before any new one, as fast
@@ -24,10 +25,13 @@ import java.util.TreeMap;
  */
 final class OutstandingRequests {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.RETRY, 0);
-    /** The time between two retransmissions doubles up to this many times the first. */
+    /** The time between two retransmissions doubles up to this many times {@code clientRetryMillis}. */
     private static final int MAX_BACK_OFF = 8;
     /** Requests may spend this fraction of the retransmission timeout, or of the client's timeout, in the cluster's queues. */
     private static final int TARGET_DIVISOR = 4;
+
+    /** A request that was sent again counts at most this many times its last wait: before that, it may have been lost. */
+    private static final int MOST_FOR_RESENT = 4;
 
     private final NavigableMap<Long, Outstanding> byNumber = new TreeMap<>();
     /** Those that wait to be sent again, oldest first. While there are any, the window has no room. */
@@ -35,7 +39,9 @@ final class OutstandingRequests {
 
     private final CongestionWindow window = new CongestionWindow();
 
-    private long firstTimeout;
+    private final CallTimes times;
+
+    private long weight;
     private long timeout;
     private long expiresAt;
     /** The driver's timer is not restarted for each result. If it fires early, it is started for the remaining time. */
@@ -43,10 +49,33 @@ final class OutstandingRequests {
 
     private long timerFiresAt;
 
+    OutstandingRequests(CallTimes times) {
+        this.times = times;
+    }
+
     void configure(Limits limits) {
-        firstTimeout = limits.period(Limit.CLIENT_RETRY).toNanos();
-        window.configure(
-                Math.min(firstTimeout, limits.period(Limit.CLIENT_TIMEOUT).toNanos()) / TARGET_DIVISOR);
+        window.configure(Math.min(
+                        times.configuredRetry(),
+                        limits.period(Limit.CLIENT_TIMEOUT).toNanos())
+                / TARGET_DIVISOR);
+    }
+
+    /** The {@linkplain Request#weight weight} of the outstanding requests. */
+    long weight() {
+        return weight;
+    }
+
+    int size() {
+        return byNumber.size();
+    }
+
+    /** The request that has waited longest for its execution; null if none waits. The question for a session id is not executed. */
+    Outstanding oldestUnexecuted() {
+        return byNumber.values().stream()
+                .filter(request ->
+                        request.state != State.EXECUTED && !request.id().isQuestion())
+                .findFirst()
+                .orElse(null);
     }
 
     boolean isEmpty() {
@@ -82,70 +111,81 @@ final class OutstandingRequests {
     }
 
     /** A request is sent for the first time. */
-    void add(Outstanding request, long now, List<ClientEffect> effects) {
+    void add(Outstanding request, List<ClientEffect> effects) {
+        weight += request.request.message().weight();
         if (byNumber.isEmpty()) {
-            timeout = firstTimeout;
-            expireIn(timeout, now, effects);
+            timeout = times.retry(weight);
+            expireIn(timeout, effects);
         }
-        request.sentAt = now;
+        request.allowance = times.allowanceForWork(weight);
+        request.firstSentAt = times.now();
+        request.sentAt = times.now();
         byNumber.put(request.id().number(), request);
     }
 
     /** Enough replicas vouch for a request's result. Its room is free, so a replica that withholds the whole result blocks nothing. */
-    void onExecuted(Outstanding request, long now, List<ClientEffect> effects) {
+    void onExecuted(Outstanding request, List<ClientEffect> effects) {
         if (request.state == State.LOST) {
             lost.remove(request);
         } else if (request.state == State.IN_FLIGHT) {
-            // The question for a session id is not ordered, and so it is faster than any request can be.
-            if (!request.wasResent && !request.id().isQuestion()) {
-                window.onMeasured(now - request.sentAt);
-            }
-            window.onResult(request.size(), now - request.sentAt);
+            measure(request);
+            window.onResult(request.size(), times.now() - request.sentAt);
         }
         request.state = State.EXECUTED;
-        resendLost(now, effects);
+        resendLost(effects);
+    }
+
+    private void measure(Outstanding request) {
+        // The question for a session id is not ordered, and so it is faster than any request can be.
+        if (!request.id().isQuestion()) {
+            times.onCall(Math.min(times.now() - request.firstSentAt, MOST_FOR_RESENT * (times.now() - request.sentAt)));
+            if (!request.wasResent) {
+                window.onMeasured(times.now() - request.sentAt, times.now());
+            }
+        }
     }
 
     /** An {@linkplain #onExecuted executed} request has its whole result. */
-    void remove(Outstanding request, long now, List<ClientEffect> effects) {
+    void remove(Outstanding request, List<ClientEffect> effects) {
         boolean wasOldest = request.id().number() == oldest();
         byNumber.remove(request.id().number());
+        weight -= request.request.message().weight();
         if (wasOldest && !byNumber.isEmpty()) {
-            long untilOverdue = byNumber.firstEntry().getValue().sentAt + 2 * firstTimeout - now;
+            timeout = times.retry(weight);
+            long untilOverdue = byNumber.firstEntry().getValue().sentAt + 2 * timeout - times.now();
             // Overdue requests keep the current expiry, so that the first result after an outage causes no
             // retransmission.
-            long left = Math.max(untilOverdue, expiresAt - now);
-            timeout = firstTimeout;
-            expireIn(Math.max(0, Math.min(firstTimeout, left)), now, effects);
+            long left = Math.max(untilOverdue, expiresAt - times.now());
+            expireIn(Math.max(0, Math.min(timeout, left)), effects);
         }
     }
 
-    void onTimer(long now, List<ClientEffect> effects) {
+    void onTimer(List<ClientEffect> effects) {
         isTimerRunning = false;
         if (byNumber.isEmpty()) {
             return;
         }
-        if (now - expiresAt < 0) {
-            startTimer(now, effects);
+        if (times.now() - expiresAt < 0) {
+            startTimer(effects);
         } else {
-            loseAll(now, effects);
-            timeout = Math.min(2 * timeout, MAX_BACK_OFF * firstTimeout);
-            expireIn(timeout, now, effects);
+            loseAll(effects);
+            timeout = Math.max(timeout, Math.min(2 * timeout, MAX_BACK_OFF * times.configuredRetry()));
+            expireIn(timeout, effects);
         }
     }
 
     /** A new epoch has begun: seals the requests anew, forgets their replies, and sends them again. */
-    void startOver(Sealer sealer, long now, List<ClientEffect> effects) {
+    void startOver(Sealer sealer, List<ClientEffect> effects) {
         byNumber.values().forEach(request -> request.startOver(sealer.seal(request.request.message())));
-        loseAll(now, effects);
+        loseAll(effects);
     }
 
     /** Counts all requests in flight as lost, and begins to send them again. Asks all replicas for the missing whole results. */
-    void loseAll(long now, List<ClientEffect> effects) {
+    void loseAll(List<ClientEffect> effects) {
         lost.clear();
         for (Outstanding request : byNumber.values()) {
             if (request.state == State.EXECUTED) {
-                resend(request, now, effects);
+                resend(request, effects);
             } else {
                 request.state = State.LOST;
                 lost.add(request);
@@ -154,34 +194,45 @@ final class OutstandingRequests {
         if (!lost.isEmpty()) {
             window.onLoss();
         }
-        resendLost(now, effects);
+        resendLost(effects);
     }
 
-    private void resendLost(long now, List<ClientEffect> effects) {
+    /** Sends what is in flight to a new primary. The last one passes it on only if it is correct. */
+    void redirect(ReplicaId primary, List<ClientEffect> effects) {
+        for (Outstanding request : byNumber.values()) {
+            if (request.state == State.IN_FLIGHT && !request.wasResent) {
+                request.wasResent = true;
+                request.sentAt = times.now();
+                effects.add(new ClientEffect.Send(primary, request.request));
+            }
+        }
+    }
+
+    private void resendLost(List<ClientEffect> effects) {
         while (!lost.isEmpty() && window.hasRoom()) {
             Outstanding request = lost.remove();
             request.state = State.IN_FLIGHT;
             window.onSent(request.size());
-            resend(request, now, effects);
+            resend(request, effects);
         }
     }
 
-    private static void resend(Outstanding request, long now, List<ClientEffect> effects) {
+    private void resend(Outstanding request, List<ClientEffect> effects) {
         request.wasResent = true;
-        request.sentAt = now;
+        request.sentAt = times.now();
         effects.add(new ClientEffect.SendToAll(request.request));
     }
 
-    private void expireIn(long length, long now, List<ClientEffect> effects) {
-        expiresAt = now + length;
+    private void expireIn(long length, List<ClientEffect> effects) {
+        expiresAt = times.now() + length;
         if (!isTimerRunning || expiresAt - timerFiresAt < 0) {
-            startTimer(now, effects);
+            startTimer(effects);
         }
     }
 
-    private void startTimer(long now, List<ClientEffect> effects) {
+    private void startTimer(List<ClientEffect> effects) {
         isTimerRunning = true;
         timerFiresAt = expiresAt;
-        effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(expiresAt - now)));
+        effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(expiresAt - times.now())));
     }
 }

@@ -12,11 +12,11 @@ import dev.quorate.core.StateProof;
 import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Reply;
-import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,7 +30,8 @@ import java.util.stream.IntStream;
 
 /**
  * The proofs that a client waits for. Each begins as an ordered request, whose result names a checkpoint. Then the client asks one
- * replica after the other for a proof at that checkpoint or a later one, until it has verified an answer.
+ * replica after the other for a proof at that checkpoint or a later one, until it has verified an answer. Each
+ * replica gets twice the time of the one before, beginning with twice that of the ordered request.
  *
  * <p>The end of a round through all replicas settles what one answer cannot. A refusal counts if {@code f+1} replicas give it. A
  * proof that lacks old handovers counts if no replica has more of them: a new member has none from before its time.
@@ -55,6 +56,8 @@ final class PendingProofs {
         /** Those whose answer would be looked at, even if it is late. */
         private final Set<ReplicaId> unanswered = new TreeSet<>();
 
+        /** How long the last replica was waited for, in nanoseconds. */
+        private long patience;
         /** The replica that has the turn; null between two rounds. */
         private ReplicaId current;
 
@@ -72,12 +75,14 @@ final class PendingProofs {
     /** By invocation. */
     private final Map<Long, Fetch> open = new TreeMap<>();
 
+    private final CallTimes times;
     private final Set<ReplicaId> disconnected;
     private ClusterConfig config;
     private Sealer sealer;
 
     /** @param disconnected the replicas to which the channel broke; kept up to date by the caller */
-    PendingProofs(Set<ReplicaId> disconnected) {
+    PendingProofs(CallTimes times, Set<ReplicaId> disconnected) {
+        this.times = times;
         this.disconnected = disconnected;
     }
 
@@ -95,23 +100,20 @@ final class PendingProofs {
         open.put(invocation, new Fetch(invocation, wish));
     }
 
-    /**
-     * The request of an invocation has its result. Returns whether the invocation goes on as the fetch of a proof.
-     *
-     * @param replied the replicas that have answered the request: they are up, and asked first
-     */
-    boolean onResult(long invocation, RequestId id, Result result, Set<ReplicaId> replied, List<ClientEffect> effects) {
-        Fetch fetch = open.get(invocation);
+    /** The request of an invocation has its result. Returns whether the invocation goes on as the fetch of a proof. */
+    boolean onResult(Outstanding request, Result result, List<ClientEffect> effects) {
+        Fetch fetch = open.get(request.invocation);
         if (fetch == null || result.outcome() != Result.Outcome.OK) {
-            open.remove(invocation);
+            open.remove(request.invocation);
             return false;
         }
         SequenceNumber checkpoint =
                 new SequenceNumber(result.value().unsafeBuffer().getLong());
         long since =
                 fetch.wish.checker().map(checker -> checker.epoch().number()).orElse(0L);
-        fetch.message = new FetchProof(id, fetch.wish.query(), checkpoint, since);
-        startOver(fetch, replied, effects);
+        fetch.message = new FetchProof(request.id(), fetch.wish.query(), checkpoint, since);
+        fetch.patience = times.hedge(times.now() - request.sentAt).toNanos();
+        startOver(fetch, request.replies.keySet(), effects); // Those that have replied are up, and asked first.
         return true;
     }
 
@@ -149,11 +151,13 @@ final class PendingProofs {
             fetch.unanswered.add(fetch.current);
             effects.add(new ClientEffect.Send(fetch.current, sealer.seal(fetch.message)));
         }
+        long retry = times.retry(0);
+        fetch.patience = fetch.current == null ? retry : Math.min(retry, 2 * fetch.patience);
         Optional<Result> settled = fetch.current == null ? settled(fetch) : Optional.empty();
         settled.ifPresentOrElse(
                 result -> complete(fetch, result, effects),
-                () -> effects.add(new ClientEffect.StartTimer(
-                        timer(fetch.invocation), config.limits().period(Limit.CLIENT_RETRY))));
+                () -> effects.add(
+                        new ClientEffect.StartTimer(timer(fetch.invocation), Duration.ofNanos(fetch.patience))));
     }
 
     /** What a whole round has shown, if anything. */

@@ -22,17 +22,26 @@ import java.util.TreeSet;
 /**
  * Reads that are not ordered (Castro and Liskov 1999, section 5.1; Berger, Reiser and Bessani 2021). A read counts when
  * {@code r} replicas sent the same result with the same stamp.
+ *
+ * <p>Once {@code n-f} replicas have answered, the others get a {@linkplain CallTimes#hedge short time}, and then the read is ordered.
+ * While reads keep failing, ever more of them are ordered at once, and only one at a time tries the fast way. So a faulty replica
+ * cannot make them much slower than ordered ones.
  */
 final class PendingReads {
+    /** While all fail, one read in this many tries the fast way. */
+    private static final int MOST_SKIPPED = 64;
+
     /** A read that did not complete: it has to be ordered. */
     record Failed(long invocation, ClientEvent.Invoke invoke) {}
 
     private static final class Pending {
         private final long invocation;
+        private final long sentAt;
         private final ClientEvent.Invoke invoke;
         private final Map<ReplicaId, ReadReply> replies = new TreeMap<>();
 
-        private Pending(long invocation, ClientEvent.Invoke invoke) {
+        private Pending(long invocation, ClientEvent.Invoke invoke, long sentAt) {
+            this.sentAt = sentAt;
             this.invocation = invocation;
             this.invoke = invoke;
         }
@@ -45,12 +54,17 @@ final class PendingReads {
     private final int quorum;
     private final ClientParts parts;
     private final int most;
-    private final Duration patience;
+    private final int available;
+    private final CallTimes times;
     /** The replicas to which there is no channel, as the client keeps them. */
     private final Set<ReplicaId> disconnected;
 
     private final Map<Long, Pending> pending = new TreeMap<>();
     private long lastNumber;
+    /** How many reads have failed since the last success, and how many more are ordered at once because of that. */
+    private int failures;
+
+    private int toSkip;
 
     PendingReads(
             ClusterConfig config,
@@ -58,6 +72,7 @@ final class PendingReads {
             long session,
             Sealer sealer,
             ClientParts parts,
+            CallTimes times,
             Set<ReplicaId> disconnected) {
         this.self = self;
         this.session = session;
@@ -66,21 +81,27 @@ final class PendingReads {
         this.quorum = parts.readQuorum(QuorumSystem.of(config.protocol(), config.n()));
         this.parts = parts;
         this.most = config.limits().get(Limit.REQUESTS_PER_SESSION);
-        this.patience = config.limits().period(Limit.CLIENT_RETRY);
+        this.available = config.n() - config.f();
+        this.times = times;
         this.disconnected = disconnected;
     }
 
-    /** Whether one more may be under way, and enough replicas can be asked. Any other read is ordered. */
-    boolean mayStart() {
-        return pending.size() < most && n - disconnected.size() >= quorum;
+    /** Decides whether the next read takes the fast way. Otherwise it is ordered. */
+    boolean admitsNext() {
+        if (toSkip > 0) {
+            toSkip--;
+            return false;
+        }
+        return pending.size() < (failures > 1 ? 1 : most) && n - disconnected.size() >= quorum;
     }
 
     void start(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         long number = ++lastNumber;
-        pending.put(number, new Pending(invocation, invoke));
+        pending.put(number, new Pending(invocation, invoke, times.now()));
         effects.add(new ClientEffect.SendToAll(
                 sealer.seal(new Read(new RequestId(self, session, number), invoke.operation()))));
-        effects.add(new ClientEffect.StartTimer(timer(number), patience));
+        effects.add(new ClientEffect.StartTimer(
+                timer(number), Duration.ofNanos(times.retry(invoke.operation().length()))));
     }
 
     /** Whether that is a read of this client. Reads keep the first id: only requests need one that was not evicted. */
@@ -102,8 +123,13 @@ final class PendingReads {
         Optional<Result> result =
                 matching.stream().flatMap(answer -> answer.whole().stream()).findFirst();
         if (matching.size() < quorum || result.isEmpty() || result.get().outcome() != Result.Outcome.OK) {
+            if (read.replies.size() == available && isPossible(read)) {
+                effects.add(new ClientEffect.StartTimer(timer(number), times.hedge(times.now() - read.sentAt)));
+            }
             return Optional.empty();
         }
+        failures = 0;
+        toSkip = 0;
         end(number, effects);
         return Optional.of(new Completed(read.invocation, read.invoke.ticket(), result.get()));
     }
@@ -167,6 +193,8 @@ final class PendingReads {
     }
 
     private Failed fail(long number, Pending read, List<ClientEffect> effects) {
+        toSkip = (1 << failures) - 1;
+        failures += 1 << failures < MOST_SKIPPED ? 1 : 0;
         end(number, effects);
         return new Failed(read.invocation, read.invoke);
     }

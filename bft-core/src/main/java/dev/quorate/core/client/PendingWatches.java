@@ -31,7 +31,8 @@ import java.util.TreeSet;
  *   <li>It names only positions that as many replicas have executed as a result needs. So a later fast read is not older.
  *   <li>The watch is stuck if {@code n-f} replicas are beyond the cursor, but do not agree. That is a gap if all replicas are beyond
  *       it, or if the watch is still stuck one retry after asking again. The others may be faulty, so it cannot wait for them.
- *   <li>A call that does not wait ends once its position {@linkplain #isRecent is recent}, or else at the next retry.
+ *   <li>A call that does not wait ends once its position {@linkplain #isRecent is recent}. Once {@code n-f} replicas have
+ *       answered, the others get only a {@linkplain CallTimes#hedge short time}. With fewer answers, it ends at the next retry.
  *   <li>A refusal counts if {@code n-f} replicas refuse, since a replica that lags judges by an old state.
  *   <li>Each retry repeats the WATCH to the replicas that are not known to hold it. Now and then it goes to all, as a renewal.
  * </ol>
@@ -55,6 +56,10 @@ final class PendingWatches {
         /** The replicas that have reported since {@link #silentRetries} was reset. */
         private final Set<ReplicaId> heard = new TreeSet<>();
 
+        /** The replicas that have reported since all were asked, and when that was. */
+        private final Set<ReplicaId> answered = new TreeSet<>();
+
+        private long askedAt;
         private Watch.Kind kind;
         private SequenceNumber cursor;
 
@@ -77,6 +82,7 @@ final class PendingWatches {
 
     private final ClientId self;
     private final long session;
+    private final CallTimes times;
 
     /** The replicas to which the channel broke. The client keeps this up to date. */
     private final Set<ReplicaId> disconnected;
@@ -92,7 +98,8 @@ final class PendingWatches {
     private long retriesPerRenewal;
     private long retriesUntilTimeout;
 
-    PendingWatches(ClientId self, long session, Set<ReplicaId> disconnected) {
+    PendingWatches(ClientId self, long session, CallTimes times, Set<ReplicaId> disconnected) {
+        this.times = times;
         this.self = self;
         this.session = session;
         this.disconnected = disconnected;
@@ -134,6 +141,8 @@ final class PendingWatches {
 
     private void askAll(Open watch, List<ClientEffect> effects) {
         watch.quiet.clear();
+        watch.answered.clear();
+        watch.askedAt = times.now();
         effects.add(new ClientEffect.SendToAll(message(watch, watch.kind)));
         startRetry(watch, effects);
     }
@@ -178,8 +187,15 @@ final class PendingWatches {
             watch.quiet.add(from);
         }
         judgeReports(watch, effects);
-        if (!report.changes().isEmpty() && open.containsKey(watch.wish.ticket())) {
+        if (!open.containsKey(watch.wish.ticket())) {
+            return;
+        }
+        if (!report.changes().isEmpty()) {
             trim(from);
+        }
+        if (watch.kind != Watch.Kind.HOLD && watch.answered.add(from) && watch.answered.size() >= available()) {
+            effects.add(new ClientEffect.StartTimer(
+                    timer(ClientTimer.Kind.WATCH_HEDGE, watch), times.hedge(times.now() - watch.askedAt)));
         }
     }
 
@@ -266,6 +282,24 @@ final class PendingWatches {
         }
     }
 
+    /** The last replicas have had their time. If some report a change, the others may have executed it by now. */
+    void onHedge(long ticket, List<ClientEffect> effects) {
+        Open watch = open.get(ticket);
+        if (watch != null && (watch.quiet.size() < available() || !endQuietly(watch, effects))) {
+            watch.quiet.forEach(replica -> effects.add(new ClientEffect.Send(replica, message(watch, watch.kind))));
+        }
+    }
+
+    /** Ends a call that does not wait, with what is known. Returns whether it could. */
+    private boolean endQuietly(Open watch, List<ClientEffect> effects) {
+        if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch)) {
+            tell(watch, new MapChanges(List.of(), watch.cursor, false), effects);
+        } else if (watch.kind == Watch.Kind.POSITION && watch.quiet.size() >= available()) {
+            tellPosition(watch, effects);
+        }
+        return !open.containsKey(watch.wish.ticket());
+    }
+
     void onRetry(long ticket, List<ClientEffect> effects) {
         Open watch = open.get(ticket);
         if (watch == null) {
@@ -274,12 +308,14 @@ final class PendingWatches {
         boolean isStuck = isStuck(watch);
         if (isStuck && watch.cursor.equals(watch.stuckAt)) {
             tellGap(watch, effects);
-        } else if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch)) {
-            tell(watch, new MapChanges(List.of(), watch.cursor, false), effects);
-        } else if (watch.kind == Watch.Kind.POSITION && watch.quiet.size() >= available()) {
-            tellPosition(watch, effects);
-        } else if (++watch.silentRetries >= retriesUntilTimeout) {
-            abandon(watch, List.of(new ClientEffect.Fail(ticket, Reason.TIMEOUT)), effects);
+        } else if (!endQuietly(watch, effects)) {
+            repeat(watch, isStuck, effects);
+        }
+    }
+
+    private void repeat(Open watch, boolean isStuck, List<ClientEffect> effects) {
+        if (++watch.silentRetries >= retriesUntilTimeout) {
+            abandon(watch, List.of(new ClientEffect.Fail(watch.wish.ticket(), Reason.TIMEOUT)), effects);
         } else {
             watch.stuckAt = isStuck ? watch.cursor : null;
             if (++watch.retries % retriesPerRenewal == 0 || isStuck) {
@@ -351,6 +387,9 @@ final class PendingWatches {
     private void close(Open watch, List<ClientEffect> effects) {
         open.remove(watch.wish.ticket());
         effects.add(new ClientEffect.StopTimer(timer(ClientTimer.Kind.WATCH, watch)));
+        if (watch.answered.size() >= available()) {
+            effects.add(new ClientEffect.StopTimer(timer(ClientTimer.Kind.WATCH_HEDGE, watch)));
+        }
         effects.add(new ClientEffect.StopTimer(timer(ClientTimer.Kind.WATCH_END, watch)));
     }
 }

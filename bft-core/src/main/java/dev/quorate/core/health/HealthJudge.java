@@ -125,7 +125,7 @@ public final class HealthJudge {
     public Verdict judge(ProtocolStatus status, boolean hasDiverged, long now) {
         peers.values().removeIf(peer -> now - peer.heardUntil > 0);
         rejoiningUntil.values().removeIf(until -> now - until > 0);
-        if (status.executed().value() > executed || status.pendingRequests() == 0) {
+        if (status.executed().value() > executed || !status.hasOrderable()) {
             progressAt = now;
         }
         // An epoch begins by installing its state, and the position is lower until that is done.

@@ -3,6 +3,7 @@ package dev.quorate.core.message;
 import dev.quorate.core.ClientId;
 
 /** What a client says. */
-public sealed interface ClientMessage extends Message permits Request, Read, FetchProof, FetchBackup, Watch, Inspect {
+public sealed interface ClientMessage extends Message
+        permits Request, Read, FetchProof, FetchBackup, Watch, Complaint, Inspect {
     ClientId client();
 }

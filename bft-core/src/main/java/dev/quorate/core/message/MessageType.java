@@ -44,7 +44,8 @@ public enum MessageType {
     WATCH(38, Sender.CLIENT, Proof.CHANNEL),
     WATCH_REPLY(39, Sender.REPLICA, Proof.CHANNEL),
     FETCH_BACKUP(40, Sender.CLIENT, Proof.CHANNEL),
-    BACKUP_PART(41, Sender.REPLICA, Proof.CHANNEL);
+    BACKUP_PART(41, Sender.REPLICA, Proof.CHANNEL),
+    COMPLAINT(42, Sender.CLIENT, Proof.CHANNEL);
 
     /** Who sends a type of message. */
     public enum Sender {

@@ -80,6 +80,8 @@ public interface MessageVisitor<R> {
 
     R visit(Handover handover);
 
+    R visit(Complaint complaint);
+
     R visit(Inspect inspect);
 
     R visit(Inspection inspection);

@@ -39,6 +39,11 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
         this(id, operation, Kind.OPERATION);
     }
 
+    /** The bytes that a request counts in timeouts: those of its operation, and some for its signature and its reply. */
+    public long weight() {
+        return operation.length() + 256L;
+    }
+
     public boolean isForService() {
         return kind == Kind.OPERATION;
     }

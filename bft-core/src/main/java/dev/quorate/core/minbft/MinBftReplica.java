@@ -47,7 +47,6 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     private final Proposer proposer;
     private final MinStatusHandler statuses;
     private final RequestHandler requests;
-    private final WaitingClients waitingClients;
     private final OldCopy oldCopy;
 
     /** @param predicts whether its service is a {@link dev.quorate.core.PredictingService} */
@@ -72,7 +71,6 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         viewChanges.set(streams, ordering, proposer);
         statuses = new MinStatusHandler(parts, log, streams, viewChanges);
         requests = new RequestHandler(parts, retransmission()::announce, config.fastReads());
-        waitingClients = new WaitingClients(parts.synchronizer, config.limits());
     }
 
     /** Handles the messages that count, in the order of their streams. */
@@ -128,7 +126,6 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
         viewChanges.proceed();
         if (viewChanges.hasEntered()) {
             ordering.onEntered();
-            waitingClients.startOver();
             parts.onEntered();
         }
         execute();
@@ -214,7 +211,6 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     protected void tick() {
         starts.onTick();
         streams.onTick();
-        waitingClients.onTick();
         ordering.voteForHeld();
     }
 
@@ -226,17 +222,13 @@ public final class MinBftReplica extends BaseReplica implements Backlog.Log {
     @Override
     protected void receive(Verified<? extends Message> received) {
         switch (received.message().type()) {
-            case REQUEST -> {
-                Verified<Request> request = received.as(Request.class);
-                if (requests.onRequest(request)) {
-                    waitingClients.onRepeated(request);
-                }
-            }
+            case REQUEST -> requests.onRequest(received.as(Request.class));
             case MIN_PREPARE, MIN_COMMIT, MIN_VIEW_CHANGE, MIN_NEW_VIEW, MIN_PAST -> {
                 Verified<ReplicaMessage> said = received.as(ReplicaMessage.class);
                 if (said.message().replica().equals(parts.self)) {
                     oldCopy.requireCertifiedBefore(said.ui().place() + 1);
                 }
+                statuses.onArrived(said);
                 viewChanges.onWanted(said);
                 streams.accept(said);
             }

@@ -11,6 +11,7 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.minbft.ViewChanges.Name;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.InTransit;
 import dev.quorate.core.smr.execution.PositionLog;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.replica.Retransmission;
@@ -64,12 +65,15 @@ final class MinStatusHandler implements Retransmission.Progress {
     private final BackOff fetching;
     private Lack lack;
     private int turn;
+    private final long bytesPerTick;
+    private long busyTicks;
 
     MinStatusHandler(ReplicaParts parts, PositionLog<MinBftSlot> log, Streams streams, ViewChanges viewChanges) {
         this.parts = parts;
         this.log = log;
         this.streams = streams;
         this.viewChanges = viewChanges;
+        this.bytesPerTick = InTransit.bytesPerTick(parts.limits);
         this.retransmission = new Retransmission(parts, this);
         this.fetching = new BackOff(Retransmission.idleTicks(parts));
         this.answerBytes = parts.limits.maxBatchMessageBytes();
@@ -82,6 +86,7 @@ final class MinStatusHandler implements Retransmission.Progress {
     /** A status interval has passed. */
     void onTick() {
         given.clear();
+        busyTicks = Math.max(0, busyTicks - 1);
         asked.clear();
         Lack before = lack;
         lack = lack();
@@ -122,7 +127,7 @@ final class MinStatusHandler implements Retransmission.Progress {
         viewChanges.helpFor(status.view(), status.waiting()).ifPresent(help -> send(peer, help));
         for (Stream stream : streams.all()) {
             long theirs = status.handled().get(stream.of.value());
-            if (theirs > stream.last() && hasWaitedFor(stream) && parts.hasScheduledStable()) {
+            if (theirs > stream.last() && hasWaitedFor(stream) && !mayBeInTransit() && parts.hasScheduledStable()) {
                 ask(peer, new Name(stream.of, stream.last() + 1));
             } else if (theirs < stream.last() && hasWaitedFor(stream) && isBehind(status)) {
                 // The stream's sender may be gone, and the peer fetches only what a STATUS shows it.
@@ -138,6 +143,18 @@ final class MinStatusHandler implements Retransmission.Progress {
     /** Whether the next message of a stream did not come in a whole interval: until then it may be on its way. */
     private boolean hasWaitedFor(Stream stream) {
         return !nextBefore.isEmpty() && nextBefore.get(stream.of.value()) == stream.next();
+    }
+
+    /** A message of a stream has arrived, for the first time or again. */
+    void onArrived(Verified<? extends ReplicaMessage> message) {
+        long ticks =
+                Math.min(Retransmission.idleTicks(parts), 2L * message.frame().length() / bytesPerTick);
+        busyTicks = Math.max(busyTicks, ticks);
+    }
+
+    /** Large messages have just arrived, so the next ones {@linkplain InTransit may be on their way}. A gap shows a real loss. */
+    private boolean mayBeInTransit() {
+        return busyTicks > 0;
     }
 
     // --- fetching

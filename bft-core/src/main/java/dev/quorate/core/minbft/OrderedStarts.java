@@ -141,7 +141,7 @@ final class OrderedStarts {
         if (repeating.isDue(isNew)) {
             parts.effects.add(new Effect.Broadcast(seal(oldest)));
         }
-        parts.synchronizer.onWaited(ticks, "the starts of the streams");
+        parts.judge.onWaited(ticks, "the starts of the streams");
     }
 
     // --- all replicas

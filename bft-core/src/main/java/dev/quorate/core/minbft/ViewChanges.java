@@ -308,7 +308,7 @@ final class ViewChanges {
         parts.synchronizer.enter(view);
         entered = true;
         wanted.clear();
-        parts.pool.startOver(parts.readings.wallClockMillis());
+        parts.pool.startOver();
         SequenceNumber last = beginning.high();
         if (parts.isPrimary()) {
             for (SequenceNumber at : toProposeAgain(beginning)) {

@@ -6,9 +6,12 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.InTransit;
 import dev.quorate.core.smr.replica.Retransmission;
 import dev.quorate.core.wire.Verified;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -16,10 +19,17 @@ import java.util.TreeSet;
  *
  * <p>Budget: to each peer one answer in each status interval, of at most {@value #OPEN_POSITIONS} positions that are
  * not committed, as many that are, and as many that only the peer has executed, whatever it asks, and of no more bytes of batches than
- * {@link dev.quorate.core.smr.execution.Backlog} may give it.
+ * {@link dev.quorate.core.smr.execution.Backlog} may give it. Proposals {@linkplain InTransit may be on their way}, so a peer
+ * earns their bytes with each interval in which it executes nothing.
  */
 final class StatusHandler implements Retransmission.Progress {
     private static final int OPEN_POSITIONS = 64;
+
+    /** The bytes of proposals that a peer has earned since it executed this position. */
+    private static final class Credit {
+        private SequenceNumber executed = SequenceNumber.ZERO;
+        private long bytes;
+    }
 
     private final PbftState state;
     private final ViewChangeHandler viewChanges;
@@ -28,10 +38,13 @@ final class StatusHandler implements Retransmission.Progress {
     private SequenceNumber openBefore = SequenceNumber.ZERO;
 
     private final Set<ReplicaId> answered = new TreeSet<>();
+    private final Map<ReplicaId, Credit> credits = new TreeMap<>();
+    private final long bytesPerTick;
 
     StatusHandler(PbftState state, ViewChangeHandler viewChanges) {
         this.state = state;
         this.viewChanges = viewChanges;
+        this.bytesPerTick = InTransit.bytesPerTick(state.parts.limits);
         this.retransmission = new Retransmission(state.parts, this);
     }
 
@@ -42,6 +55,7 @@ final class StatusHandler implements Retransmission.Progress {
     /** A status interval has passed. */
     void onTick() {
         answered.clear();
+        credits.values().forEach(credit -> credit.bytes += bytesPerTick);
         openBefore = state.log.highest();
     }
 
@@ -76,6 +90,13 @@ final class StatusHandler implements Retransmission.Progress {
         if (status.stable().isAfter(state.window.low())) {
             send(peer, status()); // If that is true, the peer proves it in its answer.
         }
+        Credit credit = credits.computeIfAbsent(peer, first -> new Credit());
+        if (credit.bytes == 0
+                || !credit.executed.equals(status.executed())
+                || !state.log.reachesBeyond(status.executed())) {
+            credit.executed = status.executed();
+            credit.bytes = bytesPerTick;
+        }
         retransmission.onPeerExecuted(status.executed());
         retransmission.sendCheckpoints(peer, status.stable());
         viewChanges.helpFor(peer, status.view(), status.waiting()).ifPresent(help -> send(peer, help));
@@ -103,7 +124,7 @@ final class StatusHandler implements Retransmission.Progress {
             }
             boolean needsProposal = slot.decided == null
                     || slot.sequenceNumber.equals(status.executed().next());
-            if (needsProposal && slot.proposalFrame != null && sendsBatchesTo(peer) && !sendProposal(peer, slot)) {
+            if (needsProposal && mayLackProposal(peer, slot) && sendsBatchesTo(peer) && !sendProposal(peer, slot)) {
                 return;
             }
             send(peer, slot.ownPrepare);
@@ -144,11 +165,13 @@ final class StatusHandler implements Retransmission.Progress {
         return slot.proposalFrame != null && slot.prepares.voteOf(peer) == null && !peer.equals(state.parts.primary());
     }
 
-    /** Returns false if the peer's budget is used up. */
+    /** Returns false if the peer's credit or budget is used up. */
     private boolean sendProposal(ReplicaId peer, Slot slot) {
-        boolean fits =
-                state.parts.backlog.mayGive(peer, slot.proposalFrame.frame().length());
+        Credit credit = credits.get(peer);
+        int length = slot.proposalFrame.frame().length();
+        boolean fits = length <= credit.bytes && state.parts.backlog.mayGive(peer, length);
         if (fits) {
+            credit.bytes -= length;
             send(peer, slot.proposalFrame);
         }
         return fits;

@@ -158,7 +158,7 @@ final class ViewChangeHandler {
         state.synchronizer.enter(message.view());
         entered = true;
         state.log.all().forEach(Slot::startOver);
-        state.pool.startOver(state.readings.wallClockMillis());
+        state.pool.startOver();
         proposeAgain(message, normalCase::onNewViewProposal);
         proposer.continueAfter(state.endOfProposals(outcome.high()));
         for (Slot slot : state.log.all()) {

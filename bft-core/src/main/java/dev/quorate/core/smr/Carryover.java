@@ -4,7 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.Collections;
-import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -12,27 +12,24 @@ import java.util.TreeMap;
  * What a running replica takes from one epoch into the next, beside its states. A faulty replica can end epochs, and must not
  * erase any of this by doing so. None of it is stored: a restart begins with {@link #NONE}.
  *
- * @param timeoutDoublings how often the view timeout has doubled
- * @param uiMillis how long a UI takes; 0 in PBFT
- * @param paces the best periods of the last primaries, oldest first
  * @param chunks what an unfinished state transfer has fetched, by digest
  */
-public record Carryover(int timeoutDoublings, long uiMillis, List<Pace> paces, SortedMap<Digest, Bytes> chunks) {
-    public static final Carryover NONE = new Carryover(0, 0, List.of(), new TreeMap<>());
+public record Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
+    public static final Carryover NONE = new Carryover(new Timing(0, 0, Optional.empty()), new TreeMap<>());
 
-    /** How many requests a primary ordered in one period, each with its {@link #weight}, and how long they waited on average. */
-    public record Pace(ReplicaId primary, long requests, double waitMillis) {
-        /** Transferring and hashing this many bytes costs about as much as ordering an empty request. */
-        public static final int BYTES_OF_A_REQUEST = 2048;
+    /**
+     * How long primaries are given.
+     *
+     * @param failures in how many views the view timeout has run out, less those that were made up for
+     * @param uiMillis how long a UI takes; 0 in PBFT
+     * @param term the running term; empty if the next epoch's first primary begins a new one
+     */
+    public record Timing(int failures, long uiMillis, Optional<Term> term) {}
 
-        /** For how many requests an operation counts. Otherwise a correct primary would look slow when requests become larger. */
-        public static long weight(Bytes operation) {
-            return 1L + operation.length() / BYTES_OF_A_REQUEST;
-        }
-    }
+    /** A replica's term as the primary, and how many status intervals of it have passed. */
+    public record Term(ReplicaId holder, long ticks) {}
 
     public Carryover {
-        paces = List.copyOf(paces);
         chunks = Collections.unmodifiableSortedMap(new TreeMap<>(chunks));
     }
 }

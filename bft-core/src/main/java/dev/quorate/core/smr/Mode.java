@@ -22,8 +22,8 @@ public enum Mode {
     DIVERGED,
     /**
      * The replica itself causes the delay: its service is getting a state, or has been busy with the same batch for a
-     * whole status interval, or has not been given everything up to the stable checkpoint. So the primary is not to
-     * blame.
+     * whole status interval, or has not been given everything up to the stable checkpoint. So it cannot tell whether
+     * the primary is silent.
      */
     BEHIND,
     /**
@@ -36,11 +36,11 @@ public enum Mode {
 
     /** The actions that depend on the mode. */
     public enum Permission {
-        /** Sends VIEW-CHANGE, and asks for the next view if the primary is proved faulty or its connection is lost. */
+        /** Sends VIEW-CHANGE, and asks for the next view after a complaint, a proof of lying or a lost connection. */
         CHANGE_VIEWS(DIVERGED),
         /** Votes for batches and checkpoints, proposes, and begins views. */
         VOTE(BEHIND),
-        /** Suspects the primary because something takes too long. */
+        /** Takes a lack of new batches for silence of the primary. */
         BLAME(RESTORED),
         /** Answers reads that are not ordered. */
         READ(NORMAL);

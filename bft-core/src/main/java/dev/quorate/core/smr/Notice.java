@@ -1,5 +1,6 @@
 package dev.quorate.core.smr;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -30,6 +31,9 @@ public sealed interface Notice {
 
     /** This replica suspects the primary, and asks for the next view. */
     record PrimarySuspected(View view, ReplicaId primary, String reason) implements Notice {}
+
+    /** A client complains that its calls are slow, and this replica's service does not explain that. Once in a view. */
+    record ClientComplains(ClientId client, ReplicaId primary) implements Notice {}
 
     /** This replica has left its view, and waits for the NEW-VIEW of {@code target}. */
     record ViewLeft(View target) implements Notice {}

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param executed the last one executed
  * @param stable the last stable checkpoint that it knows ({@code h})
  * @param pendingRequests how many requests wait to be ordered or executed
+ * @param hasOrderable whether one of these is the next of its session
  * @param logEntries how many positions of the window hold anything
  * @param pendingBytes how many bytes these requests take up
  * @param logBytes how many bytes the batches at these positions take up
@@ -24,6 +25,7 @@ public record ProtocolStatus(
         SequenceNumber executed,
         SequenceNumber stable,
         int pendingRequests,
+        boolean hasOrderable,
         int logEntries,
         long pendingBytes,
         long logBytes,

@@ -18,6 +18,7 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchState;
@@ -173,6 +174,7 @@ final class MessageCodec {
                 case MIN_STATUS -> MinCodec.status(envelope.sender(), Wire.MinStatus.parseFrom(payload), bounds);
                 case FETCH_LOG -> MinCodec.fetchLog(envelope.sender(), Wire.FetchLog.parseFrom(payload));
                 case REJOIN -> rejoin(envelope.sender(), Wire.Rejoin.parseFrom(payload));
+                case COMPLAINT -> complaint(envelope.sender(), Wire.Complaint.parseFrom(payload));
                 case INSPECT -> inspect(envelope.sender(), Wire.Inspect.parseFrom(payload));
                 case INSPECTION -> inspection(envelope.sender(), Wire.Inspection.parseFrom(payload));
             };
@@ -334,6 +336,10 @@ final class MessageCodec {
                 new ReplicaId(sender),
                 new SequenceNumber(number(wire.getSequenceNumber())),
                 new Batch(Optional.empty(), List.of(), ProposedValues.NONE, Bytes.EMPTY, digest(wire.getDigest())));
+    }
+
+    private static Complaint complaint(int sender, Wire.Complaint wire) {
+        return new Complaint(new ClientId(sender), number(wire.getLateMillis()), number(wire.getBytes()));
     }
 
     private static Inspect inspect(int sender, Wire.Inspect wire) {

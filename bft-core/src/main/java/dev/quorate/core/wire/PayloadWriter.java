@@ -13,6 +13,7 @@ import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
@@ -319,6 +320,14 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .setOutcome(outcome(reply.answer()))
                 .setValue(MessageCodec.share(reply.answer().value()))
                 .setDigest(digest(reply.answer()))
+                .build();
+    }
+
+    @Override
+    public MessageLite visit(Complaint complaint) {
+        return Wire.Complaint.newBuilder()
+                .setLateMillis(complaint.lateMillis())
+                .setBytes(complaint.bytes())
                 .build();
     }
 

@@ -67,6 +67,7 @@ final class Shapes {
     static final WireShape SIGNED_VIEW_CHANGE = new WireShape(UINT32, BYTES, BYTES);
     static final WireShape PROPOSAL = new WireShape(BYTES, BYTES);
 
+    private static final WireShape COMPLAINT = new WireShape(UINT64, UINT64);
     private static final WireShape ONE_NUMBER = new WireShape(UINT64);
     private static final WireShape REJOIN = new WireShape(UINT64, UINT64, BYTES, BYTES);
     private static final WireShape NEW_VIEW = new WireShape(UINT64, REPEATED_BYTES, UINT64, REPEATED_BYTES);
@@ -94,6 +95,7 @@ final class Shapes {
             case PRE_PREPARE, PREPARE, COMMIT -> VOTE;
             case CHECKPOINT -> CHECKPOINT;
             case STATUS -> STATUS;
+            case COMPLAINT -> COMPLAINT;
             case INSPECT -> INSPECT;
             case INSPECTION -> INSPECTION;
             case REQ_VIEW_CHANGE, REQ_CHECKPOINT -> ONE_NUMBER;

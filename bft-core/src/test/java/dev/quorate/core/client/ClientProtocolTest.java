@@ -273,17 +273,6 @@ class ClientProtocolTest {
     }
 
     @Test
-    void p6NowAndThenOneRequestGoesToAllFromTheStart() {
-        client.invokes(11, "a").whatever().sampleTimerFires().nothingElse();
-
-        client.invokes(12, "b").startsTimer(-2, 10_000).sendsToAll(2, "b").whatever();
-
-        client.replies(0, 1, "A").replies(1, 1, "A").whatever();
-        client.invokes(13, "c").startsTimer(-3, 10_000).sends(0, 3, "c").whatever();
-        assertThat(client.sampleTimers()).isEqualTo(2);
-    }
-
-    @Test
     void l3WhatIsInvokedTogetherKeepsTheWindowToo() {
         client.invokesAll(11, "a", "b", "c")
                 .startsTimer(-1, 10_000)

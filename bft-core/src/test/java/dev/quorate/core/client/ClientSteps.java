@@ -45,12 +45,15 @@ final class ClientSteps {
     private final TestCluster cluster;
     private final ClientProtocol client;
     private final Deque<ClientEffect> effects = new ArrayDeque<>();
+    private final Deque<ClientEffect.StartTimer> hedges = new ArrayDeque<>();
     private final List<ReplicaId> liars = new ArrayList<>();
-    private int sampleTimers;
     /** Close to an overflow, as {@link System#nanoTime} may be. */
     private long nanos = Long.MAX_VALUE - Duration.ofMillis(150).toNanos();
     /** When the retransmission timer fires; empty if it is not running. */
     private OptionalLong retryAt = OptionalLong.empty();
+
+    /** The same for the review that may lead to a complaint. */
+    private OptionalLong reviewAt = OptionalLong.empty();
 
     private int retryTimers;
 
@@ -192,10 +195,6 @@ final class ClientSteps {
         return on(new ClientEvent.ReplyReceived(cluster.replicaSealer(replica).seal(reply)));
     }
 
-    ClientSteps sampleTimerFires() {
-        return on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.SAMPLE, 0)));
-    }
-
     /** The next epoch begins: its first primary is replica 1, and three requests may be outstanding. */
     ClientSteps epochBegins() {
         ClusterConfig plan = ClusterChange.of(cluster.config())
@@ -214,6 +213,15 @@ final class ClientSteps {
         nanos = retryAt.orElseThrow();
         retryAt = OptionalLong.empty();
         return on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.RETRY, 0)));
+    }
+
+    /** Reviews the calls if that is due. */
+    ClientSteps reviewsIfDue() {
+        if (reviewAt.isEmpty() || reviewAt.getAsLong() - nanos > 0) {
+            return this;
+        }
+        reviewAt = OptionalLong.empty();
+        return on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.COMPLAIN, 0)));
     }
 
     /** Time passes, in which the retransmission timer may fire. Only the test fires other timers. */
@@ -241,13 +249,33 @@ final class ClientSteps {
                 retryTimers++;
                 return true;
             }
-            return false;
+            if (effect instanceof ClientEffect.StartTimer start && start.timer().kind() == ClientTimer.Kind.COMPLAIN) {
+                reviewAt = OptionalLong.of(nanos + start.delay().toNanos());
+                return true;
+            }
+            if (effect instanceof ClientEffect.StartTimer start && isHedge(start)) {
+                hedges.add(start);
+                return true;
+            }
+            return effect instanceof ClientEffect.StopTimer stop && stop.timer().kind() == ClientTimer.Kind.WHOLE;
         });
-        if (effects.removeIf(effect ->
-                effect instanceof ClientEffect.StartTimer start && start.timer().kind() == ClientTimer.Kind.SAMPLE)) {
-            sampleTimers++;
-        }
         return this;
+    }
+
+    /** A read's timer is a hedge if it is shorter than a retry. */
+    private static boolean isHedge(ClientEffect.StartTimer start) {
+        return switch (start.timer().kind()) {
+            case WHOLE, WATCH_HEDGE -> true;
+            case READ -> start.delay().toMillis() < 100;
+            default -> false;
+        };
+    }
+
+    /** The time passes that the last replicas were given most recently. It must be {@code millis}. */
+    ClientSteps hedgeEndsAfter(long millis) {
+        ClientEffect.StartTimer last = hedges.removeLast();
+        assertThat(last.delay()).isEqualTo(Duration.ofMillis(millis));
+        return waits(millis).on(new ClientEvent.TimerFired(last.timer()));
     }
 
     /** The deadline of an invocation, whose number is negated to tell it from that of a request. */
@@ -262,11 +290,6 @@ final class ClientSteps {
     /** The replicas that were named for a wrong answer, in the order in which that happened. */
     List<ReplicaId> liars() {
         return liars;
-    }
-
-    /** How often the timer for the next sample was started. */
-    int sampleTimers() {
-        return sampleTimers;
     }
 
     /** How often the retransmission timer was started. */
@@ -332,6 +355,19 @@ final class ClientSteps {
 
     ClientSteps fails(long ticket, InvocationException.Reason reason) {
         return leadsTo(new ClientEffect.Fail(ticket, reason));
+    }
+
+    /** The messages of one type that these effects send. */
+    static <M> List<M> messagesIn(List<ClientEffect> effects, Class<M> type) {
+        List<ClientMessage> sent = new ArrayList<>();
+        for (ClientEffect effect : effects) {
+            if (effect instanceof ClientEffect.Send send) {
+                sent.add(send.message().message());
+            } else if (effect instanceof ClientEffect.SendToAll send) {
+                sent.add(send.message().message());
+            }
+        }
+        return sent.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     /** Takes all that the event led to. */

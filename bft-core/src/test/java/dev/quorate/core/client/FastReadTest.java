@@ -1,15 +1,22 @@
 package dev.quorate.core.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.quorum.QuorumSystem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -238,6 +245,41 @@ class FastReadTest {
             client.repliesToRead(replica, new RequestId(ClientSteps.SELF, 8, 1), 5, answer)
                     .nothingElse();
         }
+    }
+
+    @Test
+    void theLastReplicaGetsAsLongAgainAsTheOthersTook() {
+        client.reads(11, "get").whatever().waits(7);
+        client.repliesToRead(0, 1, 4, "old").repliesToRead(1, 1, 5, "v").repliesToRead(2, 1, 5, "v");
+
+        client.hedgeEndsAfter(7).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
+    }
+
+    /** Makes one call, whose fast read succeeds or fails if it is tried. Returns whether it was. */
+    private boolean triesFastRead(long ticket, boolean succeeds) {
+        List<ClientEffect> effects = new ArrayList<>(client.reads(ticket, "get").take());
+        Optional<Read> read = sent(effects, Read.class);
+        for (int replica = 0; read.isPresent() && replica < 4; replica++) {
+            client.repliesToRead(replica, read.get().id().number(), succeeds ? 5 : replica, "v");
+            effects.addAll(client.take());
+        }
+        sent(effects, Request.class)
+                .map(request -> request.id().number())
+                .ifPresent(number ->
+                        client.replies(1, number, "v").replies(2, number, "v").whatever());
+        return read.isPresent();
+    }
+
+    private static <M> Optional<M> sent(List<ClientEffect> effects, Class<M> type) {
+        return ClientSteps.messagesIn(effects, type).stream().findFirst();
+    }
+
+    @Test
+    void whileReadsKeepFailingEverFewerTryTheFastWay() {
+        assertThat(LongStream.rangeClosed(1, 200).filter(ticket -> triesFastRead(ticket, false)))
+                .containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 64L, 128L, 192L);
+        assertThat(LongStream.rangeClosed(201, 258).filter(ticket -> triesFastRead(ticket, true)))
+                .containsExactly(256L, 257L, 258L);
     }
 
     @Test

@@ -38,46 +38,79 @@ class LargeResultTest {
     }
 
     @Test
-    @DisplayName("L4 if the chosen replica is silent, all are asked, and then send the whole")
+    @DisplayName(
+            "L4 a silent replica gets as long again as the others took; then these are asked in turn, and at last all")
     void l4TheChosenReplicaIsSilent() {
-        client.repliesByDigest(1, 1, "large").nothingElse();
-        client.repliesByDigest(2, 1, "large").nothingElse();
+        client.waits(5)
+                .repliesByDigest(1, 1, "large")
+                .repliesByDigest(2, 1, "large")
+                .nothingElse();
+        client.hedgeEndsAfter(5).sends(1, 1, "a").nothingElse();
+        client.hedgeEndsAfter(10).sends(2, 1, "a").nothingElse();
+        client.hedgeEndsAfter(20).nothingElse();
         client.retryTimerFires().sendsToAll(1, "a").nothingElse();
         completes(client.replies(2, 1, "large"));
     }
 
     @Test
-    @DisplayName("L4 if the chosen replica lies, all are asked at once, whoever answers last")
+    void aReplicaThatWasSilentIsNotWaitedForUntilItRepliesAgain() {
+        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.hedgeEndsAfter(5).whatever().replies(1, 1, "large").whatever();
+        for (int number = 2; number <= 4; number++) {
+            client.invokes(10 + number, "b").whatever();
+            client.replies(1, number, "small").replies(2, number, "small").whatever();
+        }
+
+        client.invokes(15, "c").whatever().repliesByDigest(1, 5, "large");
+
+        client.repliesByDigest(2, 5, "large").sends(1, 5, "c").nothingElse();
+    }
+
+    /** Otherwise all replicas would send each large result over a slow link. But one replica alone must not set that time. */
+    @Test
+    void theClientWaitsLongerOnceTwoReplicasHaveTakenLongToDeliver() {
+        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.waits(30).replies(0, 1, "large").whatever();
+        client.invokes(12, "b").whatever().repliesByDigest(2, 2, "large").repliesByDigest(3, 2, "large");
+        client.hedgeEndsAfter(0).whatever().waits(20).replies(1, 2, "large").whatever();
+
+        client.invokes(13, "c").whatever().repliesByDigest(0, 3, "large").repliesByDigest(3, 3, "large");
+
+        client.hedgeEndsAfter(40).sends(3, 3, "c").nothingElse();
+    }
+
+    @Test
+    @DisplayName("L4 if the chosen replica lies, another is asked at once, whoever answers last")
     void l4TheChosenReplicaLies() {
         client.replies(0, 1, "lie").nothingElse();
         client.repliesByDigest(1, 1, "large").nothingElse();
-        client.repliesByDigest(2, 1, "large").sendsToAll(1, "a").nothingElse();
+        client.repliesByDigest(2, 1, "large").sends(1, 1, "a").nothingElse();
         client.repliesByDigest(3, 1, "large").nothingElse();
         completes(client.replies(1, 1, "large"));
     }
 
     @Test
-    @DisplayName("L4 if the chosen replica lies last, all are asked as well")
+    @DisplayName("L4 if the chosen replica lies last, another is asked as well")
     void l4TheChosenReplicaLiesLast() {
         client.repliesByDigest(1, 1, "large").nothingElse();
         client.repliesByDigest(2, 1, "large").nothingElse();
-        client.replies(0, 1, "lie").sendsToAll(1, "a").nothingElse();
+        client.replies(0, 1, "lie").sends(1, 1, "a").nothingElse();
         completes(client.replies(1, 1, "large"));
     }
 
     @Test
-    @DisplayName("L4 if the chosen replica sends no more than the digest, all are asked")
+    @DisplayName("L4 if the chosen replica sends no more than the digest, another is asked")
     void l4TheChosenReplicaKeepsTheWhole() {
         client.repliesByDigest(0, 1, "large").nothingElse();
-        client.repliesByDigest(1, 1, "large").sendsToAll(1, "a").nothingElse();
+        client.repliesByDigest(1, 1, "large").sends(1, 1, "a").nothingElse();
         completes(client.replies(1, 1, "large"));
     }
 
     @Test
-    void ifThereIsNoChannelToTheChosenReplicaAllAreAskedAtOnce() {
+    void ifThereIsNoChannelToTheChosenReplicaAnotherIsAskedAtOnce() {
         client.loses(0).sendsToAll(1, "a").nothingElse();
         client.repliesByDigest(1, 1, "large").nothingElse();
-        client.repliesByDigest(2, 1, "large").sendsToAll(1, "a").nothingElse();
+        client.repliesByDigest(2, 1, "large").sends(1, 1, "a").nothingElse();
         completes(client.replies(2, 1, "large"));
     }
 

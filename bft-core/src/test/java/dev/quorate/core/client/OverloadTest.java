@@ -22,15 +22,9 @@ class OverloadTest {
 
     /** The numbers of the requests that the last event sent. */
     private List<Long> sent() {
-        List<Long> numbers = new ArrayList<>();
-        for (ClientEffect effect : client.take()) {
-            if (effect instanceof ClientEffect.Send send) {
-                numbers.add(((Request) send.message().message()).id().number());
-            } else if (effect instanceof ClientEffect.SendToAll send) {
-                numbers.add(((Request) send.message().message()).id().number());
-            }
-        }
-        return numbers;
+        return ClientSteps.messagesIn(client.take(), Request.class).stream()
+                .map(request -> request.id().number())
+                .toList();
     }
 
     private ClientSteps answer(long number) {
@@ -66,7 +60,7 @@ class OverloadTest {
             client.invokes(number + 1, "a").whatever().waits(99).nothingElse();
             answer(number).whatever();
         }
-        client.waits(99).nothingElse();
+        client.waits(333).nothingElse(); // Twice the usual time, which has grown to 167 ms.
         client.waits(1).sendsToAll(6, "a").nothingElse();
     }
 
@@ -75,11 +69,12 @@ class OverloadTest {
     void resultsThatTrickleInDelayTheRetransmissionByOneTimeoutAtMost() {
         client.invokesAll(1, "a", "b", "c", "d").whatever();
         for (int number = 1; number <= 2; number++) {
-            client.waits(99).nothingElse();
+            client.waits(number == 1 ? 99 : 197).nothingElse();
             answer(number).whatever();
         }
-        client.waits(1).nothingElse();
-        client.waits(1).sendsToAll(3, "c").sendsToAll(4, "d").nothingElse();
+        // The timeout is 296 ms by now, and the requests were sent 296 ms ago.
+        client.waits(295).nothingElse();
+        client.waits(2).sendsToAll(3, "c").sendsToAll(4, "d").nothingElse();
     }
 
     @Test
@@ -108,7 +103,7 @@ class OverloadTest {
         }
         assertThat(withheld).hasSize(16);
 
-        client.waits(100);
+        client.waits(900);
         assertThat(sent()).isEqualTo(withheld);
         withheld.forEach(number -> client.replies(1, number, "A").whatever());
         invokesLarge(64);
@@ -159,10 +154,13 @@ class OverloadTest {
 
     @Test
     void theWindowStaysAtTheTargetAndHalvesAtMostAboveIt() {
-        invokesLarge(40).whatever();
+        invokesLarge(60).whatever();
         assertThat(List.of(roundTrip(5), roundTrip(5), roundTrip(5))).containsExactly(2, 4, 8);
-        assertThat(List.of(roundTrip(30), roundTrip(95), roundTrip(95), roundTrip(95), roundTrip(95)))
-                .containsExactly(8, 4, 2, 1, 1);
+        assertThat(List.of(roundTrip(30), roundTrip(95), roundTrip(95), roundTrip(95)))
+                .containsExactly(8, 4, 2, 1);
+        assertThat(List.of(roundTrip(95), roundTrip(95), roundTrip(95)))
+                .as("at the smallest window, the links themselves are slower")
+                .containsExactly(2, 4, 8);
     }
 
     @Test
@@ -180,7 +178,7 @@ class OverloadTest {
         invokesLarge(20).whatever();
         roundTrip(5);
         roundTrip(5);
-        client.waits(100).sendsToAll(4, LARGE).nothingElse();
+        client.waits(900).sendsToAll(4, LARGE).nothingElse();
         assertThat(client.client().inFlight()).hasSize(1);
         answer(6);
         assertThat(sent()).isEmpty();
@@ -238,7 +236,6 @@ class OverloadTest {
     @Test
     void ifALongQueueDoesNotBecomeShorterOldInvocationsAreRefusedInFavourOfNewOnes() {
         queueAfter(5_001, 100);
-        answer(3).whatever();
         answer(2).stopsTimer(-2).completes(2, "A");
         client.stopsTimer(-4).fails(4, Reason.OVERLOADED).sends(0, 4, LARGE);
         client.whatever().timerFires(-4).nothingElse();
@@ -268,7 +265,7 @@ class OverloadTest {
         client.invokesAll(7, LARGE, LARGE, LARGE).whatever();
         assertThat(refusedInARoundTrip()).containsExactly(4L);
         client.waits(101).whatever().invokes(10, LARGE).whatever();
-        assertThat(refusedInARoundTrip()).containsExactly(6L, 7L, 8L, 9L);
+        assertThat(refusedInARoundTrip()).as("5 to 8 have started meanwhile").containsExactly(9L);
 
         client.invokesAll(11, LARGE, LARGE, LARGE, LARGE).whatever().waits(101).whatever();
         client.invokes(15, "new").whatever();

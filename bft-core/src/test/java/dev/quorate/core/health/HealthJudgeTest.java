@@ -53,7 +53,8 @@ class HealthJudgeTest {
     private Verdict verdictAt(long executed) {
         SequenceNumber at = new SequenceNumber(executed);
         return judge.judge(
-                new ProtocolStatus(View.ZERO, id(0), at, at, new SequenceNumber(stable), pending, 0, 0, 0, rejoining),
+                new ProtocolStatus(
+                        View.ZERO, id(0), at, at, new SequenceNumber(stable), pending, pending > 0, 0, 0, 0, rejoining),
                 hasDiverged,
                 now);
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A replica that has forgotten what it said takes part again in the next epoch, and streams go on there. */
 final class EpochTest extends History {
-    private static final int TICKS = 40;
+    private static final int TICKS = 90;
 
     /** A replica loses its store, and the others end the epoch for its sake. */
     private void forget(int replica) {

@@ -224,7 +224,7 @@ final class RestartTest extends History {
         cluster.tick(3);
         cluster.lose((from, to, type) -> false);
         putBack.run();
-        cluster.tick(60);
+        cluster.tick(110);
         assertThat(machine(0).config().epoch().renewals()).isPositive();
 
         cluster.cutOff(1);

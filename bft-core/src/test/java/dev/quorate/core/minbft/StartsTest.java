@@ -79,14 +79,14 @@ final class StartsTest extends History {
     /** It orders no starts, or only certificates in which its own CHECKPOINT keeps all streams from starting later. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void u6APrimaryThatDoesNotMoveTheStartsIsSuspectedAfterTheTimeout(boolean ordersUselessOnes) {
+    void u6APrimaryThatDoesNotMoveTheStartsIsSuspectedAfterATerm(boolean ordersUselessOnes) {
         beginAs(2, 3);
         int last = 5 * Cluster.WINDOW;
         propose(last, fromTheBeginning(3), ordersUselessOnes);
         tell(checkpoint(1, last, from(last + 1, 1, last + 1)));
         Limits limits = cluster.first.limits();
 
-        for (int tick = 0; tick < limits.get(Limit.VIEW_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL); tick++) {
+        for (int tick = 0; tick < 3 * limits.get(Limit.VIEW_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL); tick++) {
             cluster.tick(1);
             proposeNullBatch(++last);
         }

@@ -86,7 +86,7 @@
  * F9  Kept results outgrow a state
  *     - SessionTableTest#l1WhoKeepsMuchLosesItsOldest
  * F10 A client's requests arrive out of order, and the primary is blamed
- *     - RequestPoolTest#p6AClientThatWaitsForItself
+ *     - BlamelessPrimaryTest#p6AClientThatWaitsForItself
  * F11 A REJOIN is shown to the backups only
  *     - FaultyRejoinTest#c6ARejoinThatThePrimaryIsNotShown
  * F12 A faulty replica has an old state kept for ever

@@ -24,6 +24,9 @@ class AcrossEpochsTest extends FourReplicas {
     /** Ends the epoch before a status interval has passed. */
     private void endEpoch() {
         long before = cluster.epoch(0).renewals();
+        if (before > 0) {
+            cluster.tick(50); // A replica that has rejoined before has to wait.
+        }
         Bytes nonce = Digest.sha256(Steps.bytes("nonce " + before)).toBytes();
         Rejoin rejoin = new Rejoin(new ReplicaId(2), 1, 0, nonce, Bytes.EMPTY);
         for (int batches = 0; batches < 50 && cluster.epoch(0).renewals() == before; batches++) {
@@ -63,21 +66,22 @@ class AcrossEpochsTest extends FourReplicas {
         cluster.lose((from, to, message) -> false);
         cluster.tick(PATIENCE / 2);
         assertThat(cluster.notices(Notice.ViewEntered.class)).hasSize(3);
-        assertThat(cluster.status(0).view()).isEqualTo(new View(2));
+        assertThat(cluster.status(0).view())
+                .as("replica 0 goes on with its term")
+                .isEqualTo(new View(4));
     }
 
     @Test
     @DisplayName("V9 a timeout that has doubled stays so in the next epoch")
     void v9TheTimeoutOutlivesTheEpoch() {
-        // The primary makes progress, but a request waits: the time was too short.
-        cluster.lose((from, to, message) -> to == 0 && message.type() == MessageType.REQUEST);
-        cluster.request(1, "late", 1, 2, 3);
-        for (int i = 0; i < PATIENCE; i++) {
-            cluster.request(2, "other", 0);
-            cluster.tick(1);
-        }
-        assertThat(cluster.status(1).view()).isEqualTo(new View(1));
+        // The timeout runs out in view 0, and in view 1.
+        cluster.lose((from, to, message) -> to < 2 && message.type() == MessageType.REQUEST);
+        cluster.request(1, "late", 2, 3);
+        cluster.tick(2 * PATIENCE);
+        assertThat(cluster.status(1).view()).isEqualTo(new View(2));
+        cluster.lose((from, to, message) -> false);
         endEpoch();
+        cluster.tick(1);
 
         cluster.cutOff(1);
         cluster.request(1, "waits", 0, 2, 3);

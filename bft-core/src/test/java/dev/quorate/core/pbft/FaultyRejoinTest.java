@@ -63,6 +63,7 @@ class FaultyRejoinTest extends FourReplicas {
             show(rejoin(), 0, 1, 2);
             show(rejoin(), 2, 0, 1);
             execute(1);
+            cluster.tick(1);
             passOver(3);
         }
         cluster.tick(1);
@@ -79,6 +80,7 @@ class FaultyRejoinTest extends FourReplicas {
     void c6ARejoinThatThePrimaryIsNotShown() {
         cluster.cutOff(3);
         for (int epochs = 1; epochs <= 3; epochs++) {
+            cluster.tick(50); // A replica that has rejoined before has to wait.
             int primary = cluster.status(0).primary().value();
             show(rejoin(), (primary + 1) % 3, (primary + 2) % 3);
             for (int ticks = 0; ticks < 14 && renewals() < epochs; ticks++) {

@@ -270,7 +270,13 @@ class StatusTest {
     @Test
     void ofWhatIsCommittedOnlyTheNextProposalIsSentAgainButAllVotes() {
         Steps backup = backup(1);
-        backup.commits(1, batch()).whatever().commits(2, batch()).whatever();
+        for (int at = 1; at <= 2; at++) {
+            backup.after(
+                    prePrepare(0, at, batch()),
+                    prepare(2, 0, at, batch()),
+                    commit(0, 0, at, batch()),
+                    commit(2, 0, at, batch()));
+        }
         backup.after(prePrepare(0, 3, batch())).afterTicks(1);
 
         assertThat(backup.on(status(3, 0, 0)).sent(ReplicaMessage.class))
@@ -298,6 +304,14 @@ class StatusTest {
     }
 
     @Test
+    void aProposalIsNotSentAgainToAPeerThatHasVotedForIt() {
+        Steps backup = backup(1);
+        backup.after(prePrepare(0, 1, batch()), prepare(3, 0, 1, batch())).afterTicks(1);
+
+        assertThat(backup.on(status(3, 0, 0)).sent(PrePrepare.class)).isEmpty();
+    }
+
+    @Test
     void t5ProposalsAreSentAgainOnlyWithinThePeersBudget() {
         Limits limits = Limits.defaults()
                 .with(Limit.MAX_BATCH_BYTES, 1)
@@ -308,7 +322,13 @@ class StatusTest {
         Batch large = batch(backup.request(0, 1, "a".repeat(40_000)));
         LongStream.rangeClosed(1, 11).forEach(at -> backup.after(prePrepare(0, at, large)));
 
-        assertThat(backup.afterTicks(1).on(status(3, 0, 0)).sent(PrePrepare.class))
+        backup.afterTicks(1);
+        assertThat(backup.on(status(3, 0, 0)).sent(PrePrepare.class))
+                .as("the others may be on their way")
+                .hasSize(1);
+        assertThat(backup.whatever().afterTicks(1).on(status(3, 0, 0)).sent(PrePrepare.class))
+                .hasSize(2);
+        assertThat(backup.whatever().afterTicks(20).on(status(3, 0, 0)).sent(PrePrepare.class))
                 .hasSize(10);
     }
 

@@ -179,7 +179,7 @@ class ViewChangeTest {
     void p5ACensoredRequestMovesTheView() {
         cluster.lose((from, to, message) -> to == 0 && message.type() == MessageType.REQUEST);
         cluster.request(1, "censored", 1, 2, 3);
-        for (int i = 0; i < PATIENCE; i++) {
+        for (int i = 0; i < 3 * PATIENCE; i++) {
             cluster.request(0, "other" + i, 0);
             cluster.tick(1);
         }

@@ -46,7 +46,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Ties the level to the formats. Replicas of two releases run side by side, so whatever they exchange, hash or store must be the
- * same in both. Each file {@code level-N.txt} lists what level N has added, one fact in a line.
+ * same in both. Each file {@code level-N.txt} lists what level N has added, one fact in a line. And {@code any-level.txt}
+ * lists messages that nothing depends on, so that an earlier release may drop them.
  */
 class LevelsTest {
     private static final Path LEVELS = Path.of("src/test/resources/levels");
@@ -70,7 +71,7 @@ class LevelsTest {
                 .forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
 
-        List<String> listed = new ArrayList<>();
+        List<String> listed = new ArrayList<>(Files.readAllLines(LEVELS.resolve("any-level.txt")));
         for (int level = 1; level <= Versions.newestLevel(); level++) {
             listed.addAll(lines(level));
         }

@@ -28,6 +28,7 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
@@ -130,6 +131,7 @@ final class WireFixture {
                 new Commit(replica(2), new View(4), new SequenceNumber(9), DIGEST),
                 new Checkpoint(replica(3), new SequenceNumber(256), DIGEST),
                 new Status(replica(1), new View(4), true, new SequenceNumber(256), new SequenceNumber(300)),
+                new Complaint(new ClientId(1), 300, 272),
                 new Inspect(new ClientId(1), -5),
                 new Inspection(replica(2), -5, status(2)),
                 new ReqViewChange(replica(2), new View(5)),

@@ -19,6 +19,7 @@ import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
@@ -83,6 +84,12 @@ final class WireGenerators {
                 Combinators.combine(
                                 replicas(), views(), Arbitraries.of(true, false), sequenceNumbers(), sequenceNumbers())
                         .as(Status::new);
+            case COMPLAINT ->
+                Combinators.combine(
+                                clients(),
+                                Arbitraries.longs().between(0, 1L << 40),
+                                Arbitraries.longs().between(0, 1L << 40))
+                        .as(Complaint::new);
             case INSPECT ->
                 Combinators.combine(clients(), Arbitraries.longs(), Arbitraries.of(true, false))
                         .as(Inspect::new);

@@ -47,6 +47,7 @@ class WireShapeTest {
                     case FETCH_LOG -> Wire.FetchLog.getDescriptor();
                     case READ -> Wire.Read.getDescriptor();
                     case READ_REPLY -> Wire.ReadReply.getDescriptor();
+                    case COMPLAINT -> Wire.Complaint.getDescriptor();
                     case INSPECT -> Wire.Inspect.getDescriptor();
                     case FETCH_PROOF -> Wire.FetchProof.getDescriptor();
                     case WATCH -> Wire.Watch.getDescriptor();

@@ -12,7 +12,7 @@ import dev.quorate.core.Protocol;
 public enum Situation {
     // --- why a primary is suspected
     PRIMARY_DISCONNECTED("replica suspects a primary whose connection is lost"),
-    PRIMARY_SLOW("replica suspects a primary that orders slowly"),
+    PRIMARY_SLOW("replica suspects a primary of which a client complains"),
     PRIMARY_RESIGNS("replica suspects a primary that asks for another view itself"),
     NEW_VIEW_OVERDUE("replica suspects a primary whose NEW-VIEW does not come"),
     VALUES_REFUSED("replica refuses a proposed time or prediction"),

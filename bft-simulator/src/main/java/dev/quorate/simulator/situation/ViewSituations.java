@@ -29,7 +29,7 @@ final class ViewSituations {
     /** By a part of the reason that the replica gives. Each reason contains at most one, so their order does not matter. */
     private static final Map<String, Situation> SUSPICIONS = Map.of(
             "the connection to it is lost", Situation.PRIMARY_DISCONNECTED,
-            "have been ordered before", Situation.PRIMARY_SLOW,
+            "complains that its calls are slow", Situation.PRIMARY_SLOW,
             "asks for another one itself", Situation.PRIMARY_RESIGNS,
             "NEW-VIEW did not come", Situation.NEW_VIEW_OVERDUE,
             "a time or a prediction", Situation.VALUES_REFUSED,

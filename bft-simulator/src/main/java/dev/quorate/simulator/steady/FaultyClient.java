@@ -6,6 +6,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -100,7 +101,7 @@ final class FaultyClient implements SimNetwork.Node {
     void complainOf(IntPredicate primaries) {
         rig.every(5 * PERIOD_NANOS, () -> {
             if (primaries.test(rig.primary())) {
-                ask(request(session, 1), replica -> true);
+                ask(new Complaint(id, 10_000, 0), replica -> true);
             }
         });
     }

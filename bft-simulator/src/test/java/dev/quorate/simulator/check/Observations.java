@@ -104,6 +104,7 @@ final class Observations {
                         new SequenceNumber(executed),
                         new SequenceNumber(stable),
                         pending,
+                        pending > 0,
                         log,
                         pendingBytes,
                         logBytes,

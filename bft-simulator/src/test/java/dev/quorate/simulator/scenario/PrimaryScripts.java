@@ -128,7 +128,7 @@ public final class PrimaryScripts {
         assertThat(scenario.client(1).results().get(1L)).isEqualTo("ok");
     }
 
-    /** P6: the primary proposes just before its backups lose patience: it stays, and each time something is ordered. */
+    /** P6: the primary proposes just before its backups lose patience: the client complains, and it is replaced. */
     public static void p6ThePrimaryDawdles(Protocol protocol, CoreFactory cores) {
         Scenario scenario = Scripts.tolerating(1, protocol, cores).start();
         ScriptedClient client = scenario.client(0);
@@ -141,7 +141,7 @@ public final class PrimaryScripts {
             int expected = i;
             scenario.runUntil(() -> client.results().size() == expected, Duration.ofSeconds(1));
         }
-        assertThat(scenario.status(1).view()).isEqualTo(View.ZERO);
+        assertThat(scenario.status(1).view()).isEqualTo(new View(1));
     }
 
     /** P7, and history H9: the primary leaves out a backup and answers no client; the others keep that backup up. */

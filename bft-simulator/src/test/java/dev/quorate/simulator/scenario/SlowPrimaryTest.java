@@ -36,14 +36,18 @@ final class SlowPrimaryTest {
     }
 
     @Test
-    void aPrimaryThatWasNeverFasterIsNotSuspected() {
+    void aPrimaryThatWasNeverFasterIsReplacedAfterItsTerm() {
         Scenario scenario = Scenario.pbft(4).clients(CLIENTS).start();
         Valve proposals = delayProposals(scenario);
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 3; i++) {
             work(scenario, CLIENTS, JUST_UNDER_THE_TIMEOUT);
             proposals.releaseNow();
         }
         assertThat(view(scenario)).isEqualTo(View.ZERO);
+
+        work(scenario, CLIENTS, Duration.ofMillis(500));
+
+        assertThat(view(scenario)).isEqualTo(new View(1));
     }
 
     @Test

@@ -93,6 +93,8 @@ final class ListenerFeed implements ReplicaObserver {
     private void views(Notice notice) {
         if (notice instanceof Notice.PrimarySuspected suspected) {
             listener.post(to -> to.peerSuspected(suspected.primary(), suspected.reason()));
+        } else if (notice instanceof Notice.ClientComplains complaint) {
+            listener.post(to -> to.clientComplained(complaint.client()));
         } else if (notice instanceof Notice.Equivocation proof) {
             listener.post(to -> to.peerSuspected(proof.replica(), "it signed two things that contradict each other"));
         } else if (notice instanceof Notice.WrongState wrong) {

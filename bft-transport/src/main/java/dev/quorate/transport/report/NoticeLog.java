@@ -105,6 +105,11 @@ final class NoticeLog implements Consumer<Notice> {
                     notice,
                     "suspects " + suspected.primary() + ", the primary of " + suspected.view() + ": "
                             + suspected.reason());
+        } else if (notice instanceof Notice.ClientComplains complaint) {
+            log(
+                    Level.INFO,
+                    notice,
+                    "hears from " + complaint.client() + " that its calls are slow under " + complaint.primary());
         } else if (notice instanceof Notice.ViewEntered entered) {
             log(Level.INFO, notice, "entered " + entered.view() + "; the primary is " + entered.primary());
         } else {

@@ -13,12 +13,10 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.request.Replies;
 import dev.quorate.core.smr.request.RequestPool;
@@ -35,6 +33,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -63,13 +62,13 @@ public final class Execution {
         }
     }
 
-    private final Readings readings;
     private final Window window;
     private final EpochEnd epochEnd;
     private final SessionTable sessions;
     private final Rejoins rejoins;
     private final ProtocolState protocolState;
     private final RequestPool pool;
+    private final Consumer<Request> onScheduled;
     private final Replies replies;
     private final Effects effects;
     private final History history;
@@ -85,7 +84,6 @@ public final class Execution {
     /** The positions after the last marker are void up to here. No state records this: they end at a checkpoint. */
     private SequenceNumber voidUpTo = SequenceNumber.ZERO;
 
-    private long requestsScheduled;
     /** The agreed time of the last batch that had one: replicated state. */
     private long timeMillis;
     /** Whether the service is getting another state: until then it is given nothing. */
@@ -95,23 +93,23 @@ public final class Execution {
     private boolean abandoned;
 
     public Execution(
-            Readings readings,
             Window window,
             EpochEnd epochEnd,
             SessionTable sessions,
             Rejoins rejoins,
             ProtocolState protocolState,
             RequestPool pool,
+            Consumer<Request> onScheduled,
             Replies replies,
             Effects effects,
             Limits limits) {
-        this.readings = readings;
         this.window = window;
         this.epochEnd = epochEnd;
         this.sessions = sessions;
         this.rejoins = rejoins;
         this.protocolState = protocolState;
         this.pool = pool;
+        this.onScheduled = onScheduled;
         this.replies = replies;
         this.effects = effects;
         this.history = new History(limits.get(Limit.HISTORY_BYTES));
@@ -137,11 +135,6 @@ public final class Execution {
     /** The last sequence number that the service has executed. */
     public SequenceNumber executed() {
         return executed;
-    }
-
-    /** How many requests it has given to the service, each with its {@linkplain Carryover.Pace#weight weight}. */
-    public long requestsScheduled() {
-        return requestsScheduled;
     }
 
     /** Gives the service whatever is next. */
@@ -204,15 +197,15 @@ public final class Execution {
                         operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size()));
                     }
                     requests.add(id);
-                    requestsScheduled += Carryover.Pace.weight(request.operation());
-                    pool.settle(id, sessions.scheduled(id), readings.wallClockMillis());
+                    onScheduled.accept(request);
+                    pool.settle(id, sessions.scheduled(id));
                     if (id.number() == 1) {
                         pool.dropEvicted(id.client(), sessions);
                     }
                 }
                 case SKIP -> {
                     effects.report(new Notice.RequestSkipped(id, at));
-                    pool.settle(id, sessions.scheduled(id), readings.wallClockMillis());
+                    pool.settle(id, sessions.scheduled(id));
                 }
                 case EVICTED -> {
                     effects.report(new Notice.RequestSkipped(id, at));
@@ -350,6 +343,6 @@ public final class Execution {
         if (epochEnd.beganAt(at)) {
             sessions.retain(epochEnd.clients());
         }
-        pool.settleAll(sessions, readings.wallClockMillis());
+        pool.settleAll(sessions);
     }
 }

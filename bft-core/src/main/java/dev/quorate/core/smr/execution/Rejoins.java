@@ -1,6 +1,7 @@
 package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
@@ -35,6 +36,8 @@ import java.util.TreeSet;
  */
 public final class Rejoins {
     private static final int WINDOWS = 4;
+    /** A replica that has rejoined before waits until the epoch is so many idle status intervals old. */
+    private static final int IDLE_INTERVALS_TO_REPEAT = 5;
 
     private static final class Pending {
         private final Verified<Rejoin> rejoin;
@@ -68,6 +71,7 @@ public final class Rejoins {
     private Bytes ownUsig = Bytes.EMPTY;
     private boolean askedForUsig;
     private boolean saidThatTooMany;
+    private long ticksToRepeat;
 
     /** @param weakQuorum {@code f+1} */
     public Rejoins(
@@ -83,6 +87,9 @@ public final class Rejoins {
         this.weakQuorum = weakQuorum;
         this.end = end;
         this.sealer = sealer;
+        this.ticksToRepeat = (long) IDLE_INTERVALS_TO_REPEAT
+                * config.limits().get(Limit.IDLE_STATUS_INTERVAL)
+                / config.limits().get(Limit.STATUS_INTERVAL);
         this.effects = effects;
         this.distance = config.versions().has(Versions.Feature.CHECKPOINTS_ON_DEMAND) ? 0 : WINDOWS * window.length();
     }
@@ -162,11 +169,14 @@ public final class Rejoins {
 
     private boolean isOpen(Pending waiting) {
         ReplicaId replica = waiting.rejoin.message().replica();
-        return !end.isSettledFor(replica) && !refused.contains(replica);
+        boolean isEarly = ticksToRepeat > 0
+                && executed.containsKey(config.replica(replica).number());
+        return !isEarly && !end.isSettledFor(replica) && !refused.contains(replica);
     }
 
-    /** A status interval has passed in which the primary could have ordered what waits. */
+    /** A status interval has passed: what the primary could order waits longer. */
     public void tick() {
+        ticksToRepeat = Math.max(0, ticksToRepeat - 1);
         pending.values().stream().filter(this::isOpen).forEach(waiting -> waiting.ticks++);
     }
 

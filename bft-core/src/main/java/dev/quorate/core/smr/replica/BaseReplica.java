@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
@@ -262,6 +263,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
             case CHECKPOINT -> parts.checkpoints.add(received.as(Checkpoint.class));
             case STABLE -> parts.checkpoints.onStable(received.as(Stable.class));
             case REQ_VIEW_CHANGE -> parts.synchronizer.onReqViewChange(received.as(ReqViewChange.class));
+            case COMPLAINT ->
+                parts.judge.onComplaint(received.as(Complaint.class).message());
             case REQ_CHECKPOINT ->
                 parts.orderlyStop.onRequest(received.as(ReqCheckpoint.class).message());
             case FETCH_STATE -> parts.stateSource.onFetch(received.as(FetchState.class));
@@ -415,6 +418,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
                 parts.execution.executed(),
                 parts.window.low(),
                 parts.pool.size(),
+                parts.pool.oldestWaiting().isPresent(),
                 logSize(),
                 parts.pool.bytes(),
                 logBytes(),

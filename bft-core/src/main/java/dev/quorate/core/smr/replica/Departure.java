@@ -119,16 +119,21 @@ public final class Departure {
         }
     }
 
-    /** Doublings belong to the timeout that was too short. They would multiply one that administrators have just raised. */
+    /**
+     * Failures belong to the timeout that was too short: they would multiply one that administrators have just raised. And after
+     * a change by administrators, the replicas may have other ids.
+     */
     private Carryover carryover() {
-        Carryover learned = parts.carryover();
+        Carryover.Timing timing = parts.synchronizer.timing();
         boolean keepsTimeout =
                 next.limits().get(Limit.VIEW_TIMEOUT) == config.limits().get(Limit.VIEW_TIMEOUT);
+        boolean isRenewal = next.epoch().number() == config.epoch().number();
         return new Carryover(
-                keepsTimeout ? learned.timeoutDoublings() : 0,
-                next.usig().isPresent() ? learned.uiMillis() : 0,
-                learned.paces(),
-                learned.chunks());
+                new Carryover.Timing(
+                        keepsTimeout ? timing.failures() : 0,
+                        next.usig().isPresent() ? timing.uiMillis() : 0,
+                        timing.term().filter(running -> isRenewal)),
+                parts.stateTransfer.fetched());
     }
 
     /** The last state of the epoch is stable, and in the store of this replica. */

@@ -1,6 +1,7 @@
 package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.Recent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -12,7 +13,7 @@ import java.util.Deque;
  * that it spends in queues. The depth is chosen so that about one proposal is in a queue.
  */
 final class Pipeline {
-    /** The best time is that of the present period and of the one before: links and machines change. */
+    /** For how long the best time counts at least. */
     private static final long PERIOD_MILLIS = 10_000;
     /** The weight of the latest proposal in the usual time. */
     private static final double SHARE_OF_LATEST = 0.1;
@@ -22,9 +23,8 @@ final class Pipeline {
     private final int deepest;
     private final Deque<Open> open = new ArrayDeque<>();
     private double usualMillis;
-    private long bestMillis = Long.MAX_VALUE;
-    private long bestBefore = Long.MAX_VALUE;
-    private long periodBegan;
+    private final Recent best = Recent.lowest(PERIOD_MILLIS);
+    private long bestMillis;
 
     /** @param deepest how many may be open at most */
     Pipeline(int deepest) {
@@ -38,7 +38,7 @@ final class Pipeline {
 
     /** How many proposals with requests may be open now. */
     int depth() {
-        double waits = usualMillis - Math.min(bestMillis, bestBefore);
+        double waits = usualMillis - bestMillis;
         return waits <= 0 ? deepest : (int) Math.max(1, Math.min(deepest, usualMillis / waits));
     }
 
@@ -62,12 +62,8 @@ final class Pipeline {
     }
 
     private void add(long millis, long nowMillis) {
-        if (Math.abs(nowMillis - periodBegan) > PERIOD_MILLIS) {
-            periodBegan = nowMillis;
-            bestBefore = bestMillis;
-            bestMillis = millis;
-        }
-        bestMillis = Math.min(bestMillis, millis);
+        best.add(millis, nowMillis);
+        bestMillis = best.value(nowMillis).orElseThrow();
         usualMillis = usualMillis == 0 ? millis : usualMillis + SHARE_OF_LATEST * (millis - usualMillis);
     }
 }

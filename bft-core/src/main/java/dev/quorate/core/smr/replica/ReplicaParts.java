@@ -5,10 +5,9 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
-import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Carryover;
-import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
@@ -33,7 +32,6 @@ import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.view.PrimaryJudge;
 import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.core.wire.Sealer;
-import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
@@ -61,6 +59,7 @@ public final class ReplicaParts {
     public final Backlog backlog;
     public final Checkpoints checkpoints;
     public final Synchronizer synchronizer;
+    public final PrimaryJudge judge;
     public final StateTransfer stateTransfer;
     public final StateSource stateSource;
     public final FastReads fastReads;
@@ -71,7 +70,8 @@ public final class ReplicaParts {
     final MapUpkeep mapUpkeep;
     final ReplayCheck replayCheck;
     final OrderlyStop orderlyStop = new OrderlyStop(this);
-    private final PrimaryJudge judge;
+    final Forwarding forwarding = new Forwarding(this);
+    private final Waits waits = new Waits(this);
 
     /** Whether this replica has lost its memory. Stays set until the epoch ends. */
     private boolean hasForgotten;
@@ -79,6 +79,10 @@ public final class ReplicaParts {
     private boolean serviceIsBusy;
     /** The highest position that this replica may have acknowledged to clients from a state that it no longer has. */
     private SequenceNumber acknowledged = SequenceNumber.ZERO;
+    /** For how many intervals execution has waited for a checkpoint after this stable one. */
+    private long ticksAtEnd;
+
+    private SequenceNumber stableBefore = SequenceNumber.ZERO;
 
     public ReplicaParts(
             ClusterConfig config,
@@ -100,13 +104,13 @@ public final class ReplicaParts {
         rejoins = new Rejoins(self, config, quorums.weak(), epochEnd, sealer, window, effects);
 
         execution = new Execution(
-                readings,
                 window,
                 epochEnd,
                 sessions,
                 rejoins,
                 made.protocolState(config),
                 pool,
+                this::onScheduled,
                 replies,
                 effects,
                 limits);
@@ -133,7 +137,7 @@ public final class ReplicaParts {
         watches = new HeldWatches(self, limits, sealer, execution, effects, checkpoints::hasDiverged);
         filling = new Filling(config, window, execution);
         replayCheck = new ReplayCheck(self, sealer, window, effects);
-        judge = new PrimaryJudge(self, quorums, limits, synchronizer, window, pool);
+        judge = new PrimaryJudge(limits, synchronizer, effects);
     }
 
     public View view() {
@@ -176,15 +180,8 @@ public final class ReplicaParts {
         acknowledged = window.high();
     }
 
-    /** What this replica takes into the next epoch. */
-    Carryover carryover() {
-        return new Carryover(
-                synchronizer.timeoutDoublings(), synchronizer.uiMillis(), judge.paces(), stateTransfer.fetched());
-    }
-
     void inherit(Carryover carryover) {
-        synchronizer.inherit(carryover);
-        judge.inherit(carryover);
+        synchronizer.inherit(carryover.timing());
         stateTransfer.inherit(carryover);
     }
 
@@ -200,6 +197,10 @@ public final class ReplicaParts {
                     Digest.sha256(REJOIN_DOMAIN, started.secret().unsafeArray()).toArray()));
         }
         synchronizer.onStarted();
+    }
+
+    private void onScheduled(Request request) {
+        judge.onScheduled(request);
     }
 
     /** The service has executed a batch, or a part of one: answers the clients, and begins a checkpoint where one is due. */
@@ -225,8 +226,8 @@ public final class ReplicaParts {
 
     /** A view was entered. */
     public void onEntered() {
-        judge.onEntered(execution.requestsScheduled());
-        rejoins.startOver();
+        waits.onEntered();
+        forwarding.onEntered();
         filling.onEntered();
     }
 
@@ -238,20 +239,6 @@ public final class ReplicaParts {
         return serviceIsBusy && synchronizer.isActive();
     }
 
-    /** A correct replica sends REJOIN to all. A faulty one may skip the primary to get it suspected. */
-    private void passOnRejoins() {
-        if (synchronizer.isActive() && !isPrimary()) {
-            for (Verified<Rejoin> rejoin : rejoins.toPassOn(Retransmission.idleTicks(this))) {
-                effects.add(new Effect.Send(primary(), rejoin));
-            }
-        }
-    }
-
-    /** Whether its service has nothing to do, although the window is not used up. */
-    private boolean isIdle() {
-        return execution.scheduled().equals(execution.executed()) && !execution.waitsForStable();
-    }
-
     /**
      * A status interval has passed: requests wait longer, and the primary is judged.
      *
@@ -259,25 +246,16 @@ public final class ReplicaParts {
      */
     public void onTick(boolean moves) {
         serviceIsBusy = !moves && execution.scheduled().isAfter(execution.executed());
-        boolean counts = judge.countInterval(permits(Mode.Permission.BLAME), execution.waitsForStable());
-        if (judge.ticksAtEnd() > 0 && judge.ticksAtEnd() % LONGEST_FOR_RESULTS == 0) {
+        ticksAtEnd = execution.waitsForStable() && window.low().equals(stableBefore) ? ticksAtEnd + 1 : 0;
+        stableBefore = window.low();
+        if (ticksAtEnd > 0 && ticksAtEnd % LONGEST_FOR_RESULTS == 0) {
             execution.allowMoreResults();
-        }
-        if (counts) {
-            pool.tick();
-            rejoins.tick();
-            passOnRejoins();
         }
         replies.onTick();
         watches.onTick();
         rejoins.onTick();
         filling.onTick();
-        judge.judge(new PrimaryJudge.Progress(
-                execution.scheduled(),
-                execution.requestsScheduled(),
-                isIdle(),
-                epochEnd.at().isAfter(window.low()) ? epochEnd.at() : filling.overdue(),
-                rejoins.oldestWaiting(),
-                lacksFirstState()));
+        waits.onTick();
+        forwarding.onTick(moves || isBusy());
     }
 }

@@ -4,7 +4,6 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.wire.Verified;
 import java.util.Optional;
@@ -33,13 +32,22 @@ public final class RequestHandler {
         }
     }
 
-    /** Answers a request, or has it ordered. Returns whether it is the repeat of one that has a result. */
-    public boolean onRequest(Verified<Request> request) {
+    /** Answers a request, or has it ordered. */
+    public void onRequest(Verified<Request> request) {
         RequestId id = request.message().id();
         if (id.isQuestion()) {
             answerQuestion(id);
-            return false;
+            return;
         }
+        boolean isNew = !answerAgain(id) && offer(request);
+        // A faulty replica can replay any request. And clients send each one to the primary first.
+        if (!request.isForwarded() && !(isNew && parts.isPrimary())) {
+            parts.judge.onRepeated(request.message());
+        }
+    }
+
+    /** Returns whether the request has a result. */
+    private boolean answerAgain(RequestId id) {
         if (parts.replies.hasAnsweredAgain(id)) {
             return true; // Before the result is looked up, which copies a large one.
         }
@@ -50,24 +58,23 @@ public final class RequestHandler {
                 // The primary may have left out a replica whose reply the client needs: show it that it is behind.
                 announce.run();
             }
-            return true;
         }
-        offer(request);
-        return false;
+        return answer.isPresent();
     }
 
-    private void offer(Verified<Request> request) {
+    /** Returns whether the pool has taken the request, and did not have it. */
+    private boolean offer(Verified<Request> request) {
         RequestId id = request.message().id();
         long scheduled = parts.sessions.scheduled(id);
         if (id.number() <= scheduled) {
-            return; // With the service right now: its reply is on the way.
+            return false; // With the service right now: its reply is on the way.
         }
-        RequestPool.Offer offer = parts.pool.offer(request, scheduled, parts.readings.wallClockMillis());
+        RequestPool.Offer offer = parts.pool.offer(request, scheduled);
         if (offer == RequestPool.Offer.REFUSED) {
             parts.effects.reject(RejectionReason.QUOTA_EXCEEDED, request);
-        } else if (offer == RequestPool.Offer.ADDED && !parts.isPrimary()) {
-            // Only when it is new: two replicas that take each other for the primary must not bounce it back and forth.
-            parts.effects.add(new Effect.Send(parts.primary(), request));
+        } else if (offer == RequestPool.Offer.ADDED) {
+            parts.forwarding.onAdded(request);
         }
+        return offer == RequestPool.Offer.ADDED;
     }
 }

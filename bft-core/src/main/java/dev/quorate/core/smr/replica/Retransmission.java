@@ -8,7 +8,6 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReplicaMessage;
-import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
@@ -30,7 +29,6 @@ import java.util.TreeSet;
  * stable one, once each.
  */
 public final class Retransmission {
-    private static final int FORWARDED_REQUESTS = 64;
     private static final TimerId TIMER = new TimerId(TimerId.Kind.STATUS, View.ZERO);
 
     /** What a protocol knows of its own progress. */
@@ -110,7 +108,6 @@ public final class Retransmission {
         boolean changed = !now.equals(before);
         before = now;
         boolean stuck = lacksSomething() && !moves && !parts.isBusy();
-        forwardWaiting(stuck ? 0 : parts.synchronizer.patienceInTicks() / 2);
         if (stuck ? backOff.isDue(changed) : ticksSinceStatus >= idleTicks) {
             broadcast();
             if (stuck) {
@@ -150,18 +147,6 @@ public final class Retransmission {
                 || highestSeenElsewhere.isAfter(executed)
                 || parts.window.low().isAfter(executed)
                 || !parts.pool.isEmpty();
-    }
-
-    /**
-     * A request forwarded to the primary may have been lost or refused. While other requests are served, that is likely
-     * only for one so old that the primary will soon be suspected.
-     */
-    private void forwardWaiting(long waited) {
-        if (!parts.isPrimary()) {
-            for (Verified<Request> request : parts.pool.toPassOn(FORWARDED_REQUESTS, idleTicks, waited)) {
-                send(parts.primary(), request);
-            }
-        }
     }
 
     /** A peer's status says that it has executed up to {@code executed}. */

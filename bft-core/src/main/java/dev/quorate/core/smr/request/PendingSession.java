@@ -8,16 +8,11 @@ import java.util.TreeMap;
 /** The waiting requests of one session, in a {@link RequestPool}. */
 final class PendingSession {
     final NavigableMap<Long, Verified<Request>> requests = new TreeMap<>();
-    /**
-     * When each request arrived, by the replica's clock, or when a predecessor arrived, if that was later. A primary
-     * could not have ordered it sooner.
-     */
-    final NavigableMap<Long, Long> arrivedMillis = new TreeMap<>();
     /** The number that executes next. */
     long next;
 
     long nextToPropose;
-    /** The tick at which the session's next request began to wait. */
+    /** The tick at which the session's next request began to wait, or since which it is missing. */
     long since;
     /** The request that is passed on to the primary, and when it is due again. */
     long passedOn;
@@ -25,14 +20,10 @@ final class PendingSession {
     long passOnAt;
     long passOnGap;
 
-    PendingSession(long next) {
+    PendingSession(long next, long since) {
+        this.since = since;
         this.next = next;
         this.nextToPropose = next;
-    }
-
-    void arrived(long number, long nowMillis) {
-        arrivedMillis.put(number, nowMillis);
-        arrivedMillis.tailMap(number, false).replaceAll((later, before) -> Math.max(before, nowMillis));
     }
 
     /** Whether the session's next request is missing, so that none of its requests can be ordered. */
@@ -43,6 +34,11 @@ final class PendingSession {
     /** For how many ticks the session's next request has waited; 0 if it has not arrived. */
     long waited(long now) {
         return isBlocked() ? 0 : now - since;
+    }
+
+    /** The tick from which the next request is due to be forwarded. */
+    long dueAt() {
+        return next == passedOn ? passOnAt : since;
     }
 
     /** Whether it is time to forward the next request. Repeats of the same request back off. */

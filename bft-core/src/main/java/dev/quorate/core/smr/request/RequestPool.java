@@ -8,24 +8,31 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.wire.Verified;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
- * The requests that wait to be ordered or executed. Sessions take turns, so that no client waits behind another's
- * flood, and a session's requests leave in the order of their numbers.
+ * The requests that wait to be ordered or executed. Clients take {@link Turns} by bytes, so that none waits behind
+ * another's flood, and a session's requests leave in the order of their numbers.
  *
  * <p>Bounds: {@code S_c} sessions for each client, {@code 2 W_c} requests for each session beyond what it has executed,
  * and the bytes of {@link Limits#pendingBytesPerClient()} and {@link Limits#pendingBytes()}. A session's next request
  * always fits into its client's share: requests that cannot be ordered yet are dropped for it. When all clients
  * together have too much, <i>blocked</i> sessions, whose next request is missing, go first. After them, the client with
  * the most loses requests. A request of a blocked session displaces nothing of other clients.
+ *
+ * <p>A session that stays blocked for {@value #IDLE_INTERVALS_TO_EXPIRE} idle status intervals expires. If its client still waits, it
+ * sends all its requests again.
  */
 public final class RequestPool {
+    private static final int IDLE_INTERVALS_TO_EXPIRE = 2;
+
     /** What became of a request. */
     public enum Offer {
         ADDED,
@@ -55,47 +62,36 @@ public final class RequestPool {
 
     private final long bytesPerClient;
     private final long maxBytes;
+    private final long expiryTicks;
     private final NavigableMap<Key, PendingSession> sessions = new TreeMap<>();
     private final Map<ClientId, Share> shares = new TreeMap<>();
     /**
      * The sessions whose next request to propose is here, in the order of their turns. Only a primary proposes, so at a
      * backup a session stays until it leaves the pool: never more than there are sessions.
      */
-    private final Set<Key> ready = new LinkedHashSet<>();
+    private final Turns<Key> ready = new Turns<>();
 
     private int size;
     private long bytes;
     private long tick;
-    private Waits waits = Waits.NONE;
-
-    /**
-     * How long the requests in this pool waited to be ordered.
-     *
-     * @param requests how many
-     * @param millis the sum of their times
-     */
-    public record Waits(long requests, long millis) {
-        static final Waits NONE = new Waits(0, 0);
-
-        private Waits and(long more) {
-            return new Waits(requests + 1, millis + Math.max(0, more));
-        }
-    }
 
     public RequestPool(Limits limits) {
         this.sessionsPerClient = limits.get(Limit.SESSIONS_PER_CLIENT);
         this.maxAhead = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
         this.bytesPerClient = limits.pendingBytesPerClient();
         this.maxBytes = limits.pendingBytes();
+        this.expiryTicks = 1
+                + (long) IDLE_INTERVALS_TO_EXPIRE
+                        * limits.get(Limit.IDLE_STATUS_INTERVAL)
+                        / limits.get(Limit.STATUS_INTERVAL);
     }
 
     /**
      * Takes a request.
      *
      * @param scheduled the number up to which its session has been given to the service
-     * @param nowMillis the replica's clock
      */
-    public Offer offer(Verified<Request> request, long scheduled, long nowMillis) {
+    public Offer offer(Verified<Request> request, long scheduled) {
         RequestId id = request.message().id();
         if (id.number() <= scheduled || id.number() - scheduled > maxAhead) {
             return Offer.REFUSED;
@@ -113,19 +109,18 @@ public final class RequestPool {
         if (!makeRoom(id.client(), size(request), isNext, isBlocked)) {
             return Offer.REFUSED;
         }
-        add(key, request, scheduled, nowMillis);
+        add(key, request, scheduled);
         return Offer.ADDED;
     }
 
-    private void add(Key key, Verified<Request> request, long scheduled, long nowMillis) {
+    private void add(Key key, Verified<Request> request, long scheduled) {
         long number = request.message().id().number();
         Share share = shares.computeIfAbsent(key.client, client -> new Share());
         PendingSession waiting = sessions.computeIfAbsent(key, session -> {
             share.sessions++;
-            return new PendingSession(scheduled + 1);
+            return new PendingSession(scheduled + 1, tick);
         });
         waiting.requests.put(number, request);
-        waiting.arrived(number, nowMillis);
         size++;
         share.bytes += size(request);
         bytes += size(request);
@@ -219,7 +214,6 @@ public final class RequestPool {
             long last = waiting.requests.lastKey();
             if (alsoNext || last != waiting.next) {
                 forget(session.getKey(), waiting.requests.tailMap(last, true));
-                waiting.arrivedMillis.remove(last);
                 if (waiting.requests.isEmpty()) {
                     remove(session.getKey());
                 }
@@ -244,7 +238,7 @@ public final class RequestPool {
 
     private void enqueue(Key key, PendingSession waiting) {
         if (waiting.requests.containsKey(waiting.nextToPropose)) {
-            ready.add(key); // A session that is already queued keeps its place.
+            ready.add(key.client, key);
         }
     }
 
@@ -253,15 +247,15 @@ public final class RequestPool {
         return !ready.isEmpty();
     }
 
-    /** The next requests to propose, one of each session in turn; they stay here until they are executed. */
+    /** The next requests to propose, in fair turns; they stay here until they are executed. */
     public List<Verified<Request>> nextBatch(int maxRequests, int maxBatchBytes) {
         List<Verified<Request>> batch = new ArrayList<>();
         int batchBytes = 0;
         while (!ready.isEmpty() && batch.size() < maxRequests && batchBytes < maxBatchBytes) {
-            Key key = ready.iterator().next();
-            ready.remove(key);
+            Key key = ready.first();
             PendingSession waiting = sessions.get(key);
             Verified<Request> request = waiting.requests.get(waiting.nextToPropose);
+            ready.take(request == null ? 0 : size(request));
             if (request == null) {
                 continue;
             }
@@ -277,7 +271,7 @@ public final class RequestPool {
      * A batch with {@code request} was scheduled, and its session has now been given to the service up to
      * {@code scheduled}. Waiting requests that were skipped become ready again.
      */
-    public void settle(RequestId request, long scheduled, long nowMillis) {
+    public void settle(RequestId request, long scheduled) {
         Key key = new Key(request.client(), request.session());
         PendingSession waiting = sessions.get(key);
         if (waiting == null) {
@@ -288,9 +282,6 @@ public final class RequestPool {
             waiting.since = tick;
         }
         forget(key, waiting.requests.headMap(scheduled, true));
-        Map<Long, Long> arrived = waiting.arrivedMillis.headMap(scheduled, true);
-        arrived.values().forEach(millis -> waits = waits.and(nowMillis - millis));
-        arrived.clear();
         if (waiting.requests.isEmpty()) {
             remove(key);
         } else if (waiting.nextToPropose <= scheduled || request.number() > scheduled) {
@@ -300,44 +291,50 @@ public final class RequestPool {
     }
 
     /** The session table was replaced: drops the requests that it shows as executed or evicted. */
-    public void settleAll(SessionTable table, long nowMillis) {
+    public void settleAll(SessionTable table) {
         for (PendingSession waiting : List.copyOf(sessions.values())) {
             RequestId any = waiting.requests.firstEntry().getValue().message().id();
             if (table.isEvicted(any)) {
                 drop(any);
             } else {
-                settle(any, table.scheduled(any), nowMillis);
+                settle(any, table.scheduled(any));
             }
         }
     }
 
-    /** A status interval has passed. */
+    /** A status interval has passed: requests wait longer, and blocked sessions may expire. */
     public void tick() {
         tick++;
+        List<Key> expired = sessions.entrySet().stream()
+                .filter(session -> session.getValue().isBlocked() && tick - session.getValue().since > expiryTicks)
+                .map(Map.Entry::getKey)
+                .toList();
+        expired.forEach(this::remove);
     }
 
-    /** The longest wait, in ticks, of any request that could have been ordered: the next of each session. */
-    public long oldestWaiting() {
+    /** A request that could have been ordered, and for how many ticks. */
+    public record Wait(Request request, long ticks) {}
+
+    /** Of the next requests of all sessions, the one that has waited longest. */
+    public Optional<Wait> oldestWaiting() {
         return sessions.values().stream()
-                .mapToLong(waiting -> waiting.waited(tick))
-                .max()
-                .orElse(0);
+                .filter(waiting -> !waiting.isBlocked())
+                .min(Comparator.comparingLong(waiting -> waiting.since))
+                .map(waiting ->
+                        new Wait(waiting.requests.firstEntry().getValue().message(), waiting.waited(tick)));
     }
 
-    /** The waits of what was ordered since the last call. */
-    public Waits takeWaits() {
-        Waits taken = waits;
-        waits = Waits.NONE;
-        return taken;
+    /** All requests that wait, those of a session in their order. */
+    public List<Verified<Request>> all() {
+        return sessions.values().stream()
+                .flatMap(waiting -> waiting.requests.values().stream())
+                .toList();
     }
 
     /** A new view: whatever was proposed may have been lost, and a new primary gets the full timeout. */
-    public void startOver(long nowMillis) {
-        ready.clear();
-        waits = Waits.NONE;
+    public void startOver() {
         sessions.forEach((key, waiting) -> {
             waiting.since = tick;
-            waiting.arrivedMillis.replaceAll((number, before) -> nowMillis);
             waiting.nextToPropose = waiting.next;
             waiting.passedOn = 0;
             enqueue(key, waiting);
@@ -368,28 +365,31 @@ public final class RequestPool {
     private void remove(Key key) {
         forget(key, sessions.get(key).requests);
         sessions.remove(key);
-        ready.remove(key);
+        ready.remove(key.client, key);
         if (--shares.get(key.client).sessions == 0) {
             shares.remove(key.client);
         }
     }
 
     /**
-     * The requests to forward to the primary again: the next request of each session. The others cannot be ordered
+     * Names the requests to forward to the primary again: the next request of each session. The others cannot be ordered
      * before it, and it may never come. The same request is due again after one tick, two, four and so on, and at once in a
-     * new view.
+     * new view. Those that are due longest go first.
      *
-     * @param max how many at most
      * @param longestTicks the longest time between two forwardings of the same request
      * @param waited for how many ticks they have waited at least
+     * @param hasRoom whether one more may go out
      */
-    public List<Verified<Request>> toPassOn(int max, long longestTicks, long waited) {
-        return sessions.values().stream()
+    public void passOn(long longestTicks, long waited, BooleanSupplier hasRoom, Consumer<Verified<Request>> send) {
+        List<PendingSession> candidates = sessions.values().stream()
                 .filter(waiting -> !waiting.isBlocked() && waiting.waited(tick) >= waited)
-                .filter(waiting -> waiting.takesTurn(tick, longestTicks))
-                .limit(max)
-                .map(waiting -> waiting.requests.firstEntry().getValue())
+                .sorted(Comparator.comparingLong(PendingSession::dueAt))
                 .toList();
+        for (PendingSession waiting : candidates) {
+            if (hasRoom.getAsBoolean() && waiting.takesTurn(tick, longestTicks)) {
+                send.accept(waiting.requests.firstEntry().getValue());
+            }
+        }
     }
 
     /** How many requests wait. */

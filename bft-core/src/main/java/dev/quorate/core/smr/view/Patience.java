@@ -5,14 +5,11 @@ import dev.quorate.core.Limits;
 import java.time.Duration;
 
 /**
- * How long a replica waits for a primary: for its NEW-VIEW, and for each request that it has to order.
+ * The view timeout: for how long a primary may be silent.
  *
- * <p>The time doubles when it was too short: it ran out in a view that had executed nothing yet, or that made progress
- * while the request waited. If the view had worked and then stopped, the primary has failed, and the next one gets the
- * same time.
- *
- * <p>The time halves after {@value #BATCHES} batches if no request waited for more than a quarter of it meanwhile. So
- * where everything is slow it grows until it fits, and then stays.
+ * <p>A view in which it runs out is a <i>failure</i>. The first {@code f} failures may be those of faulty primaries. Each further
+ * one doubles the timeout. It halves after {@value #BATCHES} batches if no silence among them lasted for more than a quarter of it.
+ * So where everything is slow it grows until it fits, and then stays.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
  * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
@@ -24,33 +21,28 @@ final class Patience {
 
     private final long timeoutMillis;
     private final long intervalMillis;
-
+    private final int f;
     private long uiMillis;
-    private int doublings;
-    private boolean wasTooShort;
-    /** Whether this view began only after the time had run out, and has executed nothing since. */
-    private boolean beganLate;
-    /** Whether a batch was executed in this view. Assumed true for the first view after a start. */
-    private boolean worked = true;
-
-    private long ticksSinceBatch;
+    private int failures;
+    private boolean hasRunOut;
     /** Since the last {@value #BATCHES} batches, or since the view began. */
-    private long longestWait;
+    private long longestSilence;
 
     private int batches;
 
-    Patience(Limits limits) {
-        timeoutMillis = limits.get(Limit.VIEW_TIMEOUT);
-        intervalMillis = limits.get(Limit.STATUS_INTERVAL);
+    Patience(Limits limits, int f) {
+        this.timeoutMillis = limits.get(Limit.VIEW_TIMEOUT);
+        this.intervalMillis = limits.get(Limit.STATUS_INTERVAL);
+        this.f = f;
     }
 
-    int doublings() {
-        return doublings;
+    int failures() {
+        return failures;
     }
 
     /** Takes over the timeout of the last epoch. */
-    void inherit(int earlierDoublings) {
-        doublings = earlierDoublings;
+    void inherit(int earlierFailures) {
+        failures = Math.min(earlierFailures, f + MAX_DOUBLINGS);
     }
 
     long uiMillis() {
@@ -73,69 +65,42 @@ final class Patience {
     }
 
     private long millis() {
-        return (timeoutMillis << doublings) + millisForUis();
+        return (timeoutMillis << Math.max(0, failures - f)) + millisForUis();
     }
 
-    /**
-     * How many status intervals may end while a request waits: at least two, since the first may end as soon as the
-     * request arrives.
-     */
+    /** The timeout in status intervals: at least two, since the first may end as soon as a request arrives. */
     long ticks() {
         return Math.max(2, (millis() + intervalMillis - 1) / intervalMillis);
     }
 
-    /** A status interval has passed, and the oldest request has waited for {@code oldestWaiting} of them. */
-    void onTick(long oldestWaiting) {
-        ticksSinceBatch++;
-        onWaited(oldestWaiting);
+    /** The primary has been silent for so many ticks. */
+    void onSilence(long ticks) {
+        longestSilence = Math.max(longestSilence, ticks);
     }
 
-    /** Something has waited so many ticks to be ordered. */
-    void onWaited(long ticks) {
-        longestWait = Math.max(longestWait, ticks);
-    }
-
-    /** The time has run out: for the NEW-VIEW, or for the request that has waited longest. */
+    /** The time has run out: for the NEW-VIEW, or for the next batch. */
     void runOut() {
-        wasTooShort |= !worked || ticksSinceBatch < longestWait;
+        hasRunOut = true;
     }
 
     /** A batch has been executed. */
     void onBatch() {
-        worked = true;
-        beganLate = false;
-        ticksSinceBatch = 0;
         if (++batches == BATCHES) {
-            if (doublings > 0 && 4 * longestWait <= ticks()) {
-                doublings--;
+            if (4 * longestSilence <= Math.max(4, ticks())) {
+                failures = failures > f + 1 ? failures - 1 : 0;
             }
             batches = 0;
-            longestWait = 0;
+            longestSilence = 0;
         }
-    }
-
-    /** The replica enters its view. If that is late, the wishes that are under way may end the view at once. */
-    void onEntered() {
-        boolean isLate = wasTooShort;
-        startOver();
-        beganLate = isLate;
     }
 
     /** The replica leaves its view. */
     void onLeft() {
-        if ((wasTooShort || beganLate) && doublings < MAX_DOUBLINGS) {
-            doublings++;
+        if (hasRunOut && failures < f + MAX_DOUBLINGS) {
+            failures++;
         }
-        startOver();
-    }
-
-    /** The next primary's timeout starts now. */
-    private void startOver() {
-        beganLate = false;
-        wasTooShort = false;
-        worked = false;
-        ticksSinceBatch = 0;
-        longestWait = 0;
+        hasRunOut = false;
+        longestSilence = 0;
         batches = 0;
     }
 }

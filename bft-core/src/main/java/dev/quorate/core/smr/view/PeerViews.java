@@ -66,12 +66,6 @@ final class PeerViews {
                 .orElse(View.ZERO);
     }
 
-    /** Whether any replica but {@code self} has reached a view above {@code view}, or asks for one. */
-    boolean isAnotherBeyond(ReplicaId self, View view) {
-        return wanted().entrySet().stream()
-                .anyMatch(wish -> !wish.getKey().equals(self) && wish.getValue().compareTo(view) > 0);
-    }
-
     private Map<ReplicaId, View> wanted() {
         Map<ReplicaId, View> highest = new TreeMap<>(reached);
         wishes.forEach((replica, wish) -> highest.merge(replica, wish.view, PeerViews::later));

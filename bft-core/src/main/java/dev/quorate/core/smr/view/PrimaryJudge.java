@@ -1,126 +1,145 @@
 package dev.quorate.core.smr.view;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.quorum.QuorumSystem;
-import dev.quorate.core.smr.Carryover;
-import dev.quorate.core.smr.Window;
-import dev.quorate.core.smr.request.RequestPool;
-import java.util.List;
+import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Notice;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * Judges the primary once in each status interval, and tells the {@link Synchronizer}. A primary is suspected if a request, a
- * REJOIN, the end of the epoch or the checkpoint for a proof waits too long, or if it {@linkplain PrimaryPace orders slowly}.
+ * Finds the reasons to replace a primary that take time to show (docs/pbft.md, "Replacing a primary"):
+ *
+ * <ol>
+ *   <li><b>Silence.</b> Something waits, and nothing at all is ordered for a timeout. That acts at once.
+ *   <li><b>Complaint.</b> A client says that its calls are slow, or anything has waited as long as a term. That needs no proof and depends
+ *       on no mode. It acts when the primary has had its {@link Term}.
+ * </ol>
+ *
+ * <p>From every wait, a replica deducts what no other primary would save: twice the {@linkplain ServiceLag lag of its own service},
+ * since a call may wait for the batches before it and then for its own, and the {@linkplain FairRound turns of other clients}.
  */
 public final class PrimaryJudge {
-    /** At the end of the window, requests wait longer by this factor before the primary is blamed. */
-    private static final int SLOWER_AT_END = 8;
+    /** A client repeats its COMPLAINT once in a retry. So it stands for two. */
+    private static final int RETRIES_TO_STAND = 2;
 
     /**
      * How far this replica has come.
      *
      * @param scheduled the last position that it has given to its service
-     * @param requests how many requests it has scheduled, each with its {@linkplain Carryover.Pace#weight weight}
-     * @param isIdle whether its service has nothing to do, although the window is not used up
-     * @param awaited the checkpoint up to which the primary has to fill, such as the end of the epoch; 0 if there is none
-     * @param rejoinTicks the longest wait of any REJOIN
-     * @param lacksFirstState whether it still has to get the state with which the epoch begins
+     * @param finished the last position whose work it has done
+     * @param isReady whether it is a backup that would schedule the next batch at once. Otherwise it cannot tell whether the primary is silent
+     * @param waitedTicks the longest wait of anything that the primary could order
      */
-    public record Progress(
-            SequenceNumber scheduled,
-            long requests,
-            boolean isIdle,
-            SequenceNumber awaited,
-            long rejoinTicks,
-            boolean lacksFirstState) {}
+    public record Progress(SequenceNumber scheduled, SequenceNumber finished, boolean isReady, long waitedTicks) {}
 
-    private final ReplicaId self;
     private final Synchronizer synchronizer;
-    private final Window window;
-    private final RequestPool pool;
-    private final PrimaryPace pace;
-    private final CheckpointWait checkpointWait = new CheckpointWait();
+    private final Effects effects;
+    private final long intervalMillis;
+    private final long standingTicks;
+    private final ServiceLag lag;
+    private final FairRound round;
+    private final RepeatedRequests repeated;
+    /** The clients that have complained in this view: each is reported once. */
+    private final Set<ClientId> complainants = new TreeSet<>();
 
-    private long ticksAtEnd;
-    private SequenceNumber stableBefore = SequenceNumber.ZERO;
-    /** Whether this replica may blame the primary for the delays of the current interval. */
-    private boolean blames;
+    private long tick;
+    private SequenceNumber scheduledBefore = SequenceNumber.ZERO;
+    private long silentTicks;
+    /** The client that has complained last, and the tick at which that expires. */
+    private ClientId complainant;
 
-    public PrimaryJudge(
-            ReplicaId self,
-            QuorumSystem quorums,
-            Limits limits,
-            Synchronizer synchronizer,
-            Window window,
-            RequestPool pool) {
-        this.self = self;
+    private long complaintExpires;
+
+    public PrimaryJudge(Limits limits, Synchronizer synchronizer, Effects effects) {
         this.synchronizer = synchronizer;
-        this.window = window;
-        this.pool = pool;
-        long ticksOfPeriod = Math.max(1, limits.get(Limit.VIEW_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL));
-        this.pace = new PrimaryPace(quorums.n() - quorums.f(), ticksOfPeriod);
+        this.effects = effects;
+        this.intervalMillis = limits.get(Limit.STATUS_INTERVAL);
+        this.standingTicks = 1 + (long) RETRIES_TO_STAND * limits.get(Limit.CLIENT_RETRY) / intervalMillis;
+        // A complaint tells of calls that ended up to a retry and a round trip ago.
+        this.lag = new ServiceLag(2 * standingTicks);
+        this.round = new FairRound(limits);
+        this.repeated = new RepeatedRequests(limits.get(Limit.SESSIONS_PER_CLIENT));
     }
 
-    /** The best periods of the last primaries, for the next epoch. */
-    public List<Carryover.Pace> paces() {
-        return pace.best();
+    /** A view was entered: its primary is not to blame for earlier waits. */
+    public void onEntered() {
+        silentTicks = 0;
+        complaintExpires = 0;
+        complainants.clear();
+        repeated.startOver();
     }
 
-    /** Takes over what the last epoch has measured. */
-    public void inherit(Carryover carryover) {
-        pace.inherit(carryover.paces());
-    }
-
-    /** A view was entered: its primary gets the full timeout. */
-    public void onEntered(long requestsSoFar) {
-        pace.startOver(requestsSoFar);
-        checkpointWait.startOver();
-    }
-
-    /** For how many intervals the window has been used up, and no checkpoint has become stable. */
-    public long ticksAtEnd() {
-        return ticksAtEnd;
-    }
-
-    /**
-     * A status interval has passed. Returns whether it counts against the primary.
-     *
-     * <p>While the window is used up, all wait for a checkpoint, and perhaps for the disk of a correct replica. Then only one
-     * interval in {@value #SLOWER_AT_END} counts. That starts over when the window moves: a faulty primary could use it up again at
-     * once.
-     *
-     * @param mayBlame false if this replica itself causes the delay
-     */
-    public boolean countInterval(boolean mayBlame, boolean isWindowUsedUp) {
-        blames = mayBlame;
-        ticksAtEnd = isWindowUsedUp && window.low().equals(stableBefore) ? ticksAtEnd + 1 : 0;
-        stableBefore = window.low();
-        return blames && ticksAtEnd % SLOWER_AT_END == 0;
-    }
-
-    /** Judges the primary after {@link #countInterval}. */
-    public void judge(Progress progress) {
-        boolean isAwaited = progress.awaited().isAfter(window.low());
-        long forCheckpoint =
-                checkpointWait.onTick(isAwaited, window.low(), blames && progress.isIdle(), progress.scheduled());
-        long longest = Math.max(forCheckpoint, Math.max(pool.oldestWaiting(), progress.rejoinTicks()));
-        synchronizer.onTick(blames ? longest : 0);
-        if (isPrimary() && progress.lacksFirstState()) {
-            synchronizer.suspect("this replica has to get the state first with which the epoch begins");
+    /** A status interval has passed. */
+    public void onTick(Progress progress) {
+        tick++;
+        round.onTick();
+        lag.onTick(progress.scheduled(), progress.finished());
+        if (!progress.scheduled().equals(scheduledBefore)) {
+            silentTicks = 0;
+        } else if (progress.isReady()) {
+            silentTicks++;
         }
-        RequestPool.Waits waits = pool.takeWaits();
-        if (synchronizer.isActive() && blames && ticksAtEnd == 0) {
-            pace.allowForUis(synchronizer.millisForUis());
-            // A primary measures itself, too: its pace is a standard for those that follow.
-            pace.onTick(synchronizer.primary(), progress.requests(), waits)
-                    .filter(verdict -> !isPrimary())
-                    .ifPresent(synchronizer::suspect);
+        scheduledBefore = progress.scheduled();
+        silentTicks = Math.min(silentTicks, progress.waitedTicks());
+        synchronizer.onTick(progress.isReady() ? silentTicks : 0);
+        pressComplaint();
+    }
+
+    // --- complaints
+
+    /** A request has been given to the service. */
+    public void onScheduled(Request request) {
+        round.onOrdered(request.client(), request.weight());
+    }
+
+    /** A request has waited in the pool for so many ticks. */
+    public void onWaited(long ticks, Request request) {
+        if (ticks >= synchronizer.termInTicks()) {
+            onWaited(ticks - round.ticks(request.weight()), "a request of " + request.client());
         }
     }
 
-    private boolean isPrimary() {
-        return synchronizer.primary().equals(self);
+    /** Something has waited for so many ticks. */
+    public void onWaited(long ticks, String what) {
+        if (ticks >= synchronizer.termInTicks() + 2 * lag.ticks() && synchronizer.isActive()) {
+            synchronizer.complain("it keeps " + what + " waiting");
+        }
+    }
+
+    public void onComplaint(Complaint complaint) {
+        if (complaint.lateMillis() > excusedTicks(complaint.bytes()) * intervalMillis + synchronizer.millisForUis()) {
+            accept(complaint.client());
+        }
+    }
+
+    /** A client has sent a request to all replicas. Doing that for a term is a complaint, too: older clients have no other. */
+    public void onRepeated(Request request) {
+        if (repeated.isOverdue(request.id(), tick, synchronizer.termInTicks() + excusedTicks(request.weight()))) {
+            accept(request.client());
+        }
+    }
+
+    private long excusedTicks(long bytes) {
+        return 2 * lag.ticks() + round.ticks(bytes);
+    }
+
+    private void accept(ClientId client) {
+        if (complainants.add(client)) {
+            effects.report(new Notice.ClientComplains(client, synchronizer.primary()));
+        }
+        complainant = client;
+        complaintExpires = tick + standingTicks;
+        pressComplaint();
+    }
+
+    private void pressComplaint() {
+        if (tick < complaintExpires) {
+            synchronizer.complain(complainant + " complains that its calls are slow");
+        }
     }
 }

@@ -13,6 +13,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -29,8 +30,8 @@ import java.util.function.Supplier;
  * <p>Each epoch starts in view 0, but a replica leaves at once for the epoch's {@linkplain dev.quorate.core.Epoch#firstView first
  * view}. All correct replicas do, so none has to ask.
  *
- * <p>{@link PeerViews} knows where the others are, {@link Patience} how long to wait. Why all correct replicas meet is
- * argued in docs/pbft.md.
+ * <p>{@link PeerViews} knows where the others are, {@link Patience} how long to wait, and {@link Term} when complaints count. Why
+ * all correct replicas meet is argued in docs/pbft.md.
  */
 public final class Synchronizer {
     /** What a protocol does when its replica changes the view. */
@@ -60,6 +61,7 @@ public final class Synchronizer {
     private final Supplier<Mode> mode;
     private final PeerViews peers = new PeerViews();
     private final Patience patience;
+    private final Term term;
 
     private final Set<ReplicaId> disconnected = new TreeSet<>();
     /** Why the primary of this view was suspected: each reason is reported once. */
@@ -82,7 +84,8 @@ public final class Synchronizer {
         this.firstView = firstView;
         this.sealer = sealer;
         this.effects = effects;
-        this.patience = new Patience(limits);
+        this.patience = new Patience(limits, quorums.f());
+        this.term = new Term(patience, quorums.n(), firstView.primary(quorums.n()));
         this.changer = changer;
         this.mode = mode;
     }
@@ -100,14 +103,14 @@ public final class Synchronizer {
         return view.primary(quorums.n());
     }
 
-    /** How many ticks a request may wait in this view. */
+    /** The view timeout, in ticks. */
     public long patienceInTicks() {
         return patience.ticks();
     }
 
-    /** How often the timeout has doubled, for the next epoch. */
-    public int timeoutDoublings() {
-        return patience.doublings();
+    /** The length of a term, in ticks. */
+    long termInTicks() {
+        return term.length();
     }
 
     /** From now on, the timeouts allow for UIs that take this long. */
@@ -115,20 +118,21 @@ public final class Synchronizer {
         patience.allowForUis(uiMillis);
     }
 
-    /** How long a UI takes, for the next epoch. */
-    public long uiMillis() {
-        return patience.uiMillis();
-    }
-
     /** The part of the timeout that allows for UIs. */
     long millisForUis() {
         return patience.millisForUis();
     }
 
-    /** Takes over the timeout of the last epoch. */
-    public void inherit(Carryover carryover) {
-        patience.inherit(carryover.timeoutDoublings());
-        patience.allowForUis(Math.max(patience.uiMillis(), carryover.uiMillis()));
+    /** What the next epoch takes over. */
+    public Carryover.Timing timing() {
+        return new Carryover.Timing(patience.failures(), patience.uiMillis(), Optional.of(term.carryover()));
+    }
+
+    /** Takes over the timeout and the term of the last epoch. */
+    public void inherit(Carryover.Timing earlier) {
+        patience.inherit(earlier.failures());
+        patience.allowForUis(Math.max(patience.uiMillis(), earlier.uiMillis()));
+        earlier.term().ifPresent(running -> term.inherit(running, firstView.primary(quorums.n())));
     }
 
     /** The replica has started in this epoch, for the first time or again. */
@@ -153,13 +157,10 @@ public final class Synchronizer {
         follow();
     }
 
-    /**
-     * Suspects the primary, but only if a peer asks for a higher view, or has left for one. A primary whose view has not begun
-     * gets its full timeout: otherwise faulty members could keep every view from beginning.
-     */
-    public void supportPeer(String reason) {
-        if (isActive() && peers.isAnotherBeyond(self, view)) {
-            suspect(reason);
+    /** Somebody is served badly. That needs no proof, because it counts only when the primary has had its term. */
+    void complain(String reason) {
+        if (!term.protectsPrimary()) {
+            suspect(reported.isEmpty() ? reason : reported.iterator().next()); // One report is enough.
         }
     }
 
@@ -168,15 +169,17 @@ public final class Synchronizer {
     }
 
     /**
-     * The lowest view above this one in which a quorum can meet, and whose primary this replica has a connection to. At most
-     * {@code f} primaries are passed over for want of a connection, which is as many as may be dead. And others may lie about
-     * where they are, so it is at most {@code n} views from here.
+     * The lowest view in which a quorum can meet, from that of the replica whose term is next, and whose primary this replica has a
+     * connection to. At most {@code f} primaries are passed over for want of a connection, which is as many as may be dead. And
+     * others may lie about where they are, so it is at most {@code n} views from here.
      */
     private View nextView() {
         int n = quorums.n();
         long meeting =
                 peers.meetingPoint(view, quorums.certificate()).orElse(view).number();
-        View next = new View(Math.min(Math.max(meeting, view.number() + 1), view.number() + n));
+        long inTurn = view.number()
+                + Math.max(1, Math.floorMod(term.next().value() - primary().value(), n));
+        View next = new View(Math.min(Math.max(meeting, inTurn), view.number() + n));
         for (int i = 0; i < quorums.f() && disconnected.contains(next.primary(n)); i++) {
             next = next.next();
         }
@@ -277,6 +280,9 @@ public final class Synchronizer {
     }
 
     private void moveTo(View target, Phase next) {
+        if (target.compareTo(PeerViews.later(view, firstView)) > 0) {
+            term.onPrimary(target.primary(quorums.n()));
+        }
         view = target;
         phase = next;
         peers.hasBeenIn(self, target);
@@ -290,7 +296,6 @@ public final class Synchronizer {
             return;
         }
         stopTimer();
-        patience.onEntered();
         peers.isContent(self);
         moveTo(entered, Phase.ACTIVE);
         effects.report(new Notice.ViewEntered(entered, primary()));
@@ -347,31 +352,26 @@ public final class Synchronizer {
     /**
      * A status interval has passed. A replica that still has a reason to leave asks again.
      *
-     * @param oldestWaiting the longest wait of any request, in ticks
+     * @param silentTicks for how many ticks something has waited while nothing was ordered
      */
-    public void onTick(long oldestWaiting) {
+    public void onTick(long silentTicks) {
         View asked = peers.wishOf(self);
         peers.onTick();
-        patience.onTick(oldestWaiting);
+        patience.onSilence(silentTicks);
         follow();
         startTimerIfQuorumIsHere();
+        if (phase != Phase.GATHERING) {
+            term.onTick();
+        }
         if (phase == Phase.OVERDUE) {
             onOverdue();
-        } else if (phase == Phase.ACTIVE && oldestWaiting >= patience.ticks()) {
-            runOut("a request has waited for " + patience.ticks() + " intervals");
+        } else if (phase == Phase.ACTIVE && silentTicks >= patience.ticks()) {
+            runOut("it has ordered nothing for " + patience.timeout().toMillis() + " ms");
         } else {
             suspectIfUnreachable();
         }
         if (peers.wishOf(self).equals(asked)) {
             repeatWish();
-        }
-    }
-
-    /** Something other than a request has waited so many ticks to be ordered. It is timed like one. */
-    public void onWaited(long ticks, String what) {
-        patience.onWaited(ticks);
-        if (phase == Phase.ACTIVE && ticks >= patience.ticks()) {
-            runOut("it has not ordered " + what + " for " + patience.ticks() + " intervals");
         }
     }
 

@@ -248,7 +248,7 @@ class StateTransferStepsTest extends TestParts {
     void chunksOfItsOwnStatesAndOfTheLastEpochAreNotFetched() {
         parts.checkpoints.states().add(seq(0), state("a"));
         Bytes b = state.part(3);
-        transfer.inherit(new Carryover(0, 0, List.of(), new TreeMap<>(Map.of(Digest.sha256(b), b))));
+        transfer.inherit(new Carryover(Carryover.NONE.timing(), new TreeMap<>(Map.of(Digest.sha256(b), b))));
         begin(4);
 
         assertThat(asked(gives(2, 0))).containsExactly("2:4");

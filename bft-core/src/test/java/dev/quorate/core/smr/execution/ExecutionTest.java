@@ -48,7 +48,7 @@ class ExecutionTest extends TestParts {
     }
 
     private void waits(Verified<Request> request) {
-        parts.pool.offer(request, 0, 0);
+        parts.pool.offer(request, 0);
     }
 
     private StateImage stateAt4() {
@@ -68,17 +68,7 @@ class ExecutionTest extends TestParts {
         assertThat(step.notices(Notice.class))
                 .containsExactly(
                         new Notice.RequestSkipped(early, seq(1)), new Notice.BatchScheduled(seq(1), List.of(first)));
-        assertThat(parts.execution.requestsScheduled()).isEqualTo(1);
         assertThat(completes(1, OK).notices(Notice.class)).containsExactly(new Notice.RequestExecuted(first, seq(1)));
-    }
-
-    @Test
-    void forThePrimarysPaceALargeRequestCountsAsSeveral() {
-        Request large = new Request(request(0, 1, 1).message().id(), Bytes.wrap(new byte[200 << 10]));
-
-        schedule(batchOf(keys.clientSealer(0).seal(large)));
-
-        assertThat(parts.execution.requestsScheduled()).isEqualTo(101);
     }
 
     @Test
@@ -96,7 +86,7 @@ class ExecutionTest extends TestParts {
     void a9RequestsOfAnEvictedSessionLeaveThePool() {
         use(4, SMALL.with(Limit.SESSIONS_PER_CLIENT, 1));
         schedule(batchOf(request(0, 1, 1)));
-        parts.pool.offer(request(0, 1, 2), 1, 0);
+        parts.pool.offer(request(0, 1, 2), 1);
 
         schedule(batchOf(request(0, 2, 1)));
         assertThat(parts.pool.isEmpty()).isTrue();

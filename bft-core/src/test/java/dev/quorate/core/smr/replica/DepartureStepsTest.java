@@ -26,11 +26,14 @@ import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** How replica 1 leaves an epoch that ends at 4. */
 class DepartureStepsTest extends TestParts {
+    private static final Optional<Carryover.Term> TERM = Optional.of(new Carryover.Term(id(2), 7));
+
     private final Bytes renewal =
             Renewal.of(keys.config()).with(id(2), ROOT.toBytes(), Bytes.EMPTY).encode();
     private final StateImage last = state("last");
@@ -61,8 +64,7 @@ class DepartureStepsTest extends TestParts {
     @Test
     void aReplicaThatIsBehindStoresTheProofOnceAndLeavesWithWhatItHasLearned() {
         Verified<Handover> handover = handover(renewal);
-        Carryover learned =
-                new Carryover(2, 0, List.of(new Carryover.Pace(id(0), 5, 1)), new TreeMap<>(Map.of(ROOT, Bytes.EMPTY)));
+        Carryover learned = new Carryover(new Carryover.Timing(2, 0, TERM), new TreeMap<>(Map.of(ROOT, Bytes.EMPTY)));
         parts.inherit(learned);
         assertThat(ends()).isEmpty();
 
@@ -77,9 +79,8 @@ class DepartureStepsTest extends TestParts {
     }
 
     @Test
-    void aNewViewTimeoutIsNotMultipliedByTheDoublingsOfTheOldOne() {
-        List<Carryover.Pace> paces = List.of(new Carryover.Pace(id(0), 5, 1));
-        parts.inherit(new Carryover(6, 0, paces, new TreeMap<>()));
+    void aChangeBeginsANewTermAndItsViewTimeoutIsNotMultipliedByOldFailures() {
+        parts.inherit(new Carryover(new Carryover.Timing(6, 0, TERM), new TreeMap<>()));
         String next = ClusterChange.of(keys.config())
                 .limit(Limit.VIEW_TIMEOUT, 7_000)
                 .next()
@@ -87,7 +88,7 @@ class DepartureStepsTest extends TestParts {
 
         departure.onHandover(handover(Bytes.wrap(next.getBytes(StandardCharsets.UTF_8))));
 
-        assertThat(ends().get(0).memory().carryover()).isEqualTo(new Carryover(0, 0, paces, new TreeMap<>()));
+        assertThat(ends().get(0).memory().carryover()).isEqualTo(Carryover.NONE);
     }
 
     @Test

@@ -3,8 +3,10 @@ package dev.quorate.core.smr.replica;
 import static dev.quorate.core.Unsigned.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
@@ -22,10 +24,9 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which mode a replica is in, and whom it blames there. */
 class ModeStepsTest extends TestParts {
@@ -47,24 +48,34 @@ class ModeStepsTest extends TestParts {
     }
 
     @Test
-    void aReplicaBelowTheStableCheckpointBlamesNobodyAndItsRequestsDoNotAge() {
-        parts.pool.offer(request(0, 1, 1), 0, 0);
+    void aReplicaBelowTheStableCheckpointTakesNothingForSilence() {
+        parts.pool.offer(request(0, 1, 1), 0);
         stable(4);
-        assertThat(ticks(20).sent(ReqViewChange.class)).isEmpty();
+        assertThat(ticks(100).sent(ReqViewChange.class)).isEmpty();
 
         executeUpTo(4);
 
-        assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
+        assertThat(ticks(1).sent(ReqViewChange.class))
+                .as("the request has waited for a term")
+                .hasSize(1);
+    }
+
+    @Test
+    void aReplicaThatStaysBehindSupportsAClientThatComplains() {
+        stable(4);
+        ticks(29);
+        parts.judge.onComplaint(new Complaint(new ClientId(0), 1000, 0));
+        assertThat(step().sent(ReqViewChange.class)).isEmpty();
+
         assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
     }
 
     @Test
-    void whileTheWindowIsUsedUpOneIntervalInEightCounts() {
-        parts.pool.offer(request(0, 1, 1), 0, 0);
+    void aReplicaThatIsStillWritingItsStateAtTheEndOfTheWindowBlamesNobody() {
+        parts.pool.offer(request(0, 1, 1), 0);
         executeUpTo(8);
 
-        assertThat(ticks(79).sent(ReqViewChange.class)).isEmpty();
-        assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
+        assertThat(ticks(200).sent(ReqViewChange.class)).isEmpty();
     }
 
     @Test
@@ -90,33 +101,17 @@ class ModeStepsTest extends TestParts {
         assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, true", "1, false"})
-    void p6OnlyABackupSuspectsAPrimaryThatIsMuchSlowerThanTheLast(long view, boolean suspects) {
-        parts.inherit(new Carryover(0, 0, List.of(new Carryover.Pace(id(3), 100, 1)), new TreeMap<>()));
-        parts.synchronizer.resume(new View(view), true);
-        for (int number = 1; number <= 2; number++) {
-            assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
-            parts.pool.offer(request(0, 1, number), number - 1, 0);
-            parts.readings.onClock(500);
-            schedule(batch(number));
-            parts.onExecuted(new Event.Executed(seq(number), List.of(Result.ok(Bytes.EMPTY))));
-
-            assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(suspects && number == 2 ? 1 : 0);
-        }
-    }
-
     @Test
     void executedBatchesShortenTheTimeoutAgain() {
         use(4, Limits.defaults());
-        parts.inherit(new Carryover(1, 0, List.of(), new TreeMap<>()));
+        parts.inherit(new Carryover(new Carryover.Timing(2, 0, Optional.empty()), new TreeMap<>()));
 
         for (int at = 1; at <= 32; at++) {
             schedule(Batches.nullBatch());
             parts.onExecuted(new Event.Executed(seq(at), List.of()));
         }
 
-        assertThat(parts.synchronizer.timeoutDoublings()).isZero();
+        assertThat(parts.synchronizer.patienceInTicks()).isEqualTo(10);
     }
 
     @Test
@@ -124,13 +119,12 @@ class ModeStepsTest extends TestParts {
         List<String> announced = new ArrayList<>();
         RequestHandler requests = new RequestHandler(parts, () -> announced.add("status"), true);
         Verified<Request> request = request(0, 1, 1);
-        assertThat(requests.onRequest(request)).isFalse();
-        assertThat(requests.onRequest(request(0, 1, RequestId.QUESTION))).isFalse();
+        requests.onRequest(request);
+        requests.onRequest(request(0, 1, RequestId.QUESTION));
         schedule(batch(1));
         parts.onExecuted(new Event.Executed(seq(1), List.of(Result.ok(ROOT.toBytes()))));
 
-        Step step = step(
-                () -> repeat(2, () -> assertThat(requests.onRequest(request)).isTrue()));
+        Step step = step(() -> repeat(2, () -> requests.onRequest(request)));
 
         assertThat(step.of(Effect.SendToClient.class)).hasSize(1);
         assertThat(announced).hasSize(1);

@@ -80,6 +80,8 @@ class RejoinWaitTest {
         cluster.restartAmnesic(replicas - 1);
         cluster.tick(5);
         assertThat(cluster.epoch(replicas - 1).renewals()).isEqualTo(1);
+        cluster.tick(50); // A replica that has rejoined before has to wait.
+
         cluster.lose((from, to, message) -> message instanceof Checkpoint);
         cluster.restartAmnesic(replicas - 1);
 

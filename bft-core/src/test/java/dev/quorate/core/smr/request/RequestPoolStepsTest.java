@@ -34,35 +34,35 @@ class RequestPoolStepsTest extends TestParts {
         return keys.clientSealer(0).seal(new Request(id, Bytes.wrap(new byte[(int) bytes])));
     }
 
-    private void settle(long number, long scheduled, long nowMillis) {
-        pool.settle(request(0, 1, number).message().id(), scheduled, nowMillis);
+    private void settle(long number, long scheduled) {
+        pool.settle(request(0, 1, number).message().id(), scheduled);
     }
 
     @Test
     void l3OnlyNumbersInTheWindowOfTheirSessionAreTaken() {
-        assertThat(LongStream.of(5, 6, 9, 10).mapToObj(number -> pool.offer(request(0, 1, number), 5, 0)))
+        assertThat(LongStream.of(5, 6, 9, 10).mapToObj(number -> pool.offer(request(0, 1, number), 5)))
                 .containsExactly(Offer.REFUSED, Offer.ADDED, Offer.ADDED, Offer.REFUSED);
     }
 
     @Test
     void x4AtItsClientsLimitOnlyTheNextRequestOfASessionDisplacesAnother() {
-        pool.offer(half(1, 1), 0, 0);
-        assertThat(pool.offer(half(1, 2), 0, 0)).isEqualTo(Offer.ADDED);
+        pool.offer(half(1, 1), 0);
+        assertThat(pool.offer(half(1, 2), 0)).isEqualTo(Offer.ADDED);
         assertThat(pool.bytes()).isEqualTo(LIMITS.pendingBytesPerClient());
 
-        assertThat(pool.offer(request(0, 2, 2), 0, 0)).isEqualTo(Offer.REFUSED);
-        assertThat(pool.offer(half(2, 1), 0, 0)).isEqualTo(Offer.ADDED);
+        assertThat(pool.offer(request(0, 2, 2), 0)).isEqualTo(Offer.REFUSED);
+        assertThat(pool.offer(half(2, 1), 0)).isEqualTo(Offer.ADDED);
 
         assertThat(pool.nextBatch(9, 1 << 20)).containsExactly(half(1, 1), half(2, 1));
-        assertThat(pool.offer(request(0, 1, 2), 0, 0)).isEqualTo(Offer.REFUSED);
+        assertThat(pool.offer(request(0, 1, 2), 0)).isEqualTo(Offer.REFUSED);
     }
 
     @Test
     void aSessionWhoseOnlyRequestIsDisplacedLeaves() {
-        pool.offer(half(1, 1), 0, 0);
-        pool.offer(half(2, 2), 0, 0);
+        pool.offer(half(1, 1), 0);
+        pool.offer(half(2, 2), 0);
 
-        pool.offer(half(2, 1), 0, 0);
+        pool.offer(half(2, 1), 0);
 
         assertThat(pool.size()).isEqualTo(2);
         assertThat(pool.nextBatch(9, half(1, 1).frame().length())).containsExactly(half(1, 1));
@@ -70,28 +70,42 @@ class RequestPoolStepsTest extends TestParts {
 
     @Test
     void p6ARequestWaitsFromWhenItIsNextInItsSession() {
-        pool.offer(request(0, 1, 2), 0, 0);
+        pool.offer(request(0, 1, 2), 0);
         repeat(5, pool::tick);
-        assertThat(pool.oldestWaiting()).isZero();
+        assertThat(pool.oldestWaiting()).isEmpty();
 
-        pool.offer(request(0, 1, 1), 0, 0);
+        pool.offer(request(0, 1, 1), 0);
         repeat(2, pool::tick);
-        assertThat(pool.toPassOn(9, 9, 3)).isEmpty();
-        assertThat(pool.toPassOn(9, 9, 2)).containsExactly(request(0, 1, 1));
+        assertThat(RequestPoolTest.toPassOn(pool, 3)).isEmpty();
+        assertThat(RequestPoolTest.toPassOn(pool, 2)).containsExactly(request(0, 1, 1));
 
-        settle(1, 1, 0);
+        settle(1, 1);
         pool.tick();
-        assertThat(pool.oldestWaiting()).isEqualTo(1);
+        assertThat(pool.oldestWaiting())
+                .contains(new RequestPool.Wait(request(0, 1, 2).message(), 1));
         assertThat(pool.nextBatch(9, 1000)).containsExactly(request(0, 1, 2));
     }
 
     @Test
     void inANewViewARequestWaitsFromTheBeginningOfThatView() {
-        pool.offer(request(0, 1, 1), 0, 10);
+        pool.offer(request(0, 1, 1), 0);
 
-        pool.startOver(100);
-        settle(1, 1, 130);
+        repeat(5, pool::tick);
+        pool.startOver();
+        pool.tick();
 
-        assertThat(pool.takeWaits()).isEqualTo(new RequestPool.Waits(1, 30));
+        assertThat(pool.oldestWaiting().orElseThrow().ticks()).isOne();
+    }
+
+    @Test
+    void aRequestThatCannotBeOrderedExpiresAfterTwoIdleIntervals() {
+        pool.offer(request(0, 1, 2), 0);
+        pool.offer(request(1, 1, 1), 0);
+        repeat(21, pool::tick);
+        assertThat(pool.size()).isEqualTo(2);
+
+        pool.tick();
+
+        assertThat(pool.all()).containsExactly(request(1, 1, 1));
     }
 }

@@ -14,6 +14,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -105,7 +106,7 @@ class RequestPoolTest {
     void l2TheFirstPayloadOfANumberStays() {
         offer(0, 1, 1);
         Verified<Request> other = cluster.clientSealer(0).seal(new Request(id(0, 1, 1), Bytes.copyOf(new byte[9])));
-        assertThat(pool.offer(other, 0, 0)).isEqualTo(KNOWN);
+        assertThat(pool.offer(other, 0)).isEqualTo(KNOWN);
     }
 
     @Test
@@ -113,9 +114,9 @@ class RequestPoolTest {
         offer(0, 1, 1);
         offer(0, 1, 2);
         next(10);
-        pool.settle(id(0, 1, 1), 1, 0);
+        pool.settle(id(0, 1, 1), 1);
         assertThat(pool.size()).isEqualTo(1);
-        pool.settle(id(0, 1, 2), 2, 0);
+        pool.settle(id(0, 1, 2), 2);
         assertThat(pool.isEmpty()).isTrue();
         // The client's places are free again.
         assertThat(offer(0, 2, 1)).isEqualTo(ADDED);
@@ -126,7 +127,7 @@ class RequestPoolTest {
     @DisplayName("a backup, which never proposes, keeps no turn of a session whose requests have executed")
     void whatHasExecutedLeavesNoTurnBehind() {
         offer(0, 1, 1);
-        pool.settle(id(0, 1, 1), 1, 0);
+        pool.settle(id(0, 1, 1), 1);
         assertThat(pool.hasReady()).isFalse();
         offer(0, 2, 1);
         pool.drop(id(0, 2, 1));
@@ -134,31 +135,11 @@ class RequestPoolTest {
     }
 
     @Test
-    @DisplayName("P6 how long a request had to wait for the one before it is not counted")
-    void p6AClientThatWaitsForItself() {
-        offerAt(100, 2);
-        offerAt(300, 3);
-        offerAt(200, 1);
-        pool.settle(id(0, 1, 3), 3, 350);
-        assertThat(pool.takeWaits()).isEqualTo(new RequestPool.Waits(3, 150 + 150 + 50));
-    }
-
-    @Test
-    @DisplayName("P6 requests that come in their order wait from when they came")
-    void p6RequestsInTheirOrder() {
-        offerAt(100, 1);
-        offerAt(200, 2);
-        pool.settle(id(0, 1, 1), 1, 350);
-        pool.settle(id(0, 1, 2), 2, 400);
-        assertThat(pool.takeWaits()).isEqualTo(new RequestPool.Waits(2, 250 + 200));
-    }
-
-    @Test
     void whatWasPassedOverBecomesReadyAgain() {
         offer(0, 1, 1);
         offer(0, 1, 2);
         next(10);
-        pool.settle(id(0, 1, 2), 0, 0);
+        pool.settle(id(0, 1, 2), 0);
         assertThat(next(10)).containsExactly(id(0, 1, 1), id(0, 1, 2));
     }
 
@@ -182,18 +163,18 @@ class RequestPoolTest {
         RequestPool large = new RequestPool(Limits.defaults());
         for (long session = 1; session <= 16; session++) {
             for (long number = 2; number <= 4; number++) {
-                large.offer(request(0, session, number, MIB), 0, 0);
+                large.offer(request(0, session, number, MIB), 0);
             }
         }
         assertThat(large.size()).isEqualTo(16);
         assertThat(large.bytes()).isBetween(16L * MIB, Limits.defaults().pendingBytesPerClient());
         // What can be ordered always fits, for each session that the client may have.
         for (long session = 1; session <= 16; session++) {
-            assertThat(large.offer(request(0, session, 1, MIB), 0, 0)).isEqualTo(ADDED);
+            assertThat(large.offer(request(0, session, 1, MIB), 0)).isEqualTo(ADDED);
         }
         assertThat(large.nextBatch(100, Integer.MAX_VALUE)).hasSize(16);
         assertThat(large.bytes()).isLessThanOrEqualTo(Limits.defaults().pendingBytesPerClient());
-        assertThat(large.offer(request(0, 1, 2, MIB), 0, 0)).isEqualTo(REFUSED);
+        assertThat(large.offer(request(0, 1, 2, MIB), 0)).isEqualTo(REFUSED);
     }
 
     @Test
@@ -203,14 +184,14 @@ class RequestPoolTest {
         RequestPool large = new RequestPool(Limits.defaults());
         for (long session = 1; session <= 16; session++) {
             for (int client = 0; client < 3; client++) {
-                large.offer(request(client, session, 1, MIB), 0, 0);
+                large.offer(request(client, session, 1, MIB), 0);
             }
         }
         for (long session = 1; session <= 15; session++) {
-            assertThat(large.offer(request(3, session, 1, MIB), 0, 0)).isEqualTo(ADDED);
+            assertThat(large.offer(request(3, session, 1, MIB), 0)).isEqualTo(ADDED);
         }
         // All that may wait of four clients does, so a fifth one's takes the place of another's.
-        List<Verified<Request>> before = large.toPassOn(100, 1, 0);
+        List<Verified<Request>> before = toPassOn(large, 0);
         assertThat(before).hasSize(63);
         for (long session = 1; session <= 2; session++) {
             assertThat(fifth(large, session, 1)).isEqualTo(ADDED);
@@ -218,7 +199,7 @@ class RequestPoolTest {
         assertThat(large.size()).isEqualTo(64);
         assertThat(large.bytes()).isLessThanOrEqualTo(Limits.defaults().pendingBytes());
         // But nobody who has most takes it from others.
-        assertThat(large.offer(request(0, 1, 2, MIB), 0, 0)).isEqualTo(REFUSED);
+        assertThat(large.offer(request(0, 1, 2, MIB), 0)).isEqualTo(REFUSED);
     }
 
     @Test
@@ -229,15 +210,55 @@ class RequestPoolTest {
         for (long session = 1; session <= 16; session++) {
             for (int client = 0; client < 4; client++) {
                 boolean isBlocked = client == 3 && session == 1;
-                assertThat(large.offer(request(client, session, isBlocked ? 2 : 1, MIB), 0, 0))
+                assertThat(large.offer(request(client, session, isBlocked ? 2 : 1, MIB), 0))
                         .isEqualTo(ADDED);
             }
         }
-        assertThat(large.toPassOn(100, 1, 0)).as("all but the blocked one").hasSize(63);
+        assertThat(toPassOn(large, 0)).as("all but the blocked one").hasSize(63);
 
         assertThat(fifth(large, 1, 2)).isEqualTo(REFUSED);
         assertThat(fifth(large, 1, 1)).isEqualTo(ADDED);
         assertThat(large.nextBatch(100, Integer.MAX_VALUE)).hasSize(64);
+    }
+
+    /** What is due to be forwarded, of the requests that have waited for so many ticks. */
+    static List<Verified<Request>> toPassOn(RequestPool from, long waited) {
+        List<Verified<Request>> due = new ArrayList<>();
+        from.passOn(9, waited, () -> true, due::add);
+        return due;
+    }
+
+    @Test
+    @DisplayName("clients get the same bytes, however many sessions they use and however large their requests are")
+    void clientsTakeTurnsByBytes() {
+        RequestPool large = new RequestPool(Limits.defaults());
+        for (long session = 1; session <= 16; session++) {
+            large.offer(request(0, session, 1, 10_000), 0);
+        }
+        for (long number = 1; number <= 64; number++) {
+            large.offer(request(1, 1, number, 1_000), 0);
+        }
+
+        long[] bytes = new long[2];
+        for (Verified<Request> request : large.nextBatch(48, Integer.MAX_VALUE)) {
+            bytes[request.message().client().value()] += request.frame().length() + Limits.REQUEST_OVERHEAD;
+        }
+
+        assertThat(Math.abs(bytes[0] - bytes[1])).isLessThan(12_000);
+    }
+
+    @Test
+    @DisplayName("a client cannot save up turns while it is idle")
+    void anIdleClientEarnsNothing() {
+        for (long number = 1; number <= 6; number++) {
+            offer(0, 1, number);
+        }
+        next(4);
+        for (long number = 1; number <= 3; number++) {
+            offer(1, 1, number);
+        }
+
+        assertThat(next(4)).containsExactly(id(1, 1, 1), id(0, 1, 5), id(1, 1, 2), id(0, 1, 6));
     }
 
     private RequestPool.Offer fifth(RequestPool large, long session, long number) {
@@ -245,7 +266,6 @@ class RequestPoolTest {
                 TestCluster.of(Protocol.PBFT, 4, 5, Limits.defaults())
                         .clientSealer(4)
                         .seal(new Request(id(4, session, number), Bytes.wrap(new byte[MIB]))),
-                0,
                 0);
     }
 
@@ -255,20 +275,15 @@ class RequestPoolTest {
         offer(0, 1, 2);
         offer(0, 2, 1);
         offer(1, 1, 1);
-        pool.settle(id(0, 1, 1), 1, 0);
-        pool.settle(id(0, 1, 2), 2, 0);
+        pool.settle(id(0, 1, 1), 1);
+        pool.settle(id(0, 1, 2), 2);
         pool.drop(id(0, 2, 1));
         pool.drop(id(1, 1, 1));
         assertThat(pool.bytes()).isZero();
     }
 
     private RequestPool.Offer offer(int client, long session, long number) {
-        return pool.offer(request(client, session, number), 0, 0);
-    }
-
-    /** A request of session 1 of client 0, at this time. */
-    private void offerAt(long millis, long number) {
-        assertThat(pool.offer(request(0, 1, number), 0, millis)).isEqualTo(ADDED);
+        return pool.offer(request(client, session, number), 0);
     }
 
     private Verified<Request> request(int client, long session, long number) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PatienceTest {
     private static final int BATCHES = 32;
 
-    private final Patience patience = new Patience(Limits.defaults());
+    private final Patience patience = new Patience(Limits.defaults(), 2);
 
     @ParameterizedTest
     @CsvSource({"1000, 100, 10", "1000, 300, 4", "150, 100, 2", "100, 100, 2", "50, 600000, 2"})
@@ -22,76 +22,62 @@ class PatienceTest {
     void intervalsAreRoundedUp(int timeoutMillis, int intervalMillis, int ticks) {
         Limits limits =
                 Limits.defaults().with(Limit.VIEW_TIMEOUT, timeoutMillis).with(Limit.STATUS_INTERVAL, intervalMillis);
-        assertThat(new Patience(limits).ticks()).isEqualTo(ticks);
+        assertThat(new Patience(limits, 2).ticks()).isEqualTo(ticks);
+    }
+
+    private void fails(int views) {
+        for (int view = 0; view < views; view++) {
+            patience.runOut();
+            patience.onLeft();
+        }
+    }
+
+    private void orders(int batches, int silentTicks) {
+        for (int batch = 0; batch < batches; batch++) {
+            patience.onSilence(silentTicks);
+            patience.onBatch();
+        }
     }
 
     @Test
     @DisplayName("a view that is left for another reason does not make anybody more patient")
     void doublesOnlyWhenItHasRunOut() {
+        fails(2);
         patience.onLeft();
         patience.onLeft();
-        assertThat(patience.timeout()).isEqualTo(Duration.ofSeconds(1));
 
-        patience.runOut();
-        patience.onLeft();
-        assertThat(patience.timeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(patience.timeout()).isEqualTo(Duration.ofSeconds(1));
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 2", "true, 1"})
-    @DisplayName("a view that begins too late doubles the time, unless it works")
-    void doublesIfALateViewEndsAtOnce(boolean works, int seconds) {
-        patience.onLeft();
-        patience.runOut();
-        patience.onEntered();
-        if (works) {
-            patience.onBatch();
-        }
-        patience.onLeft();
+    @CsvSource({"2, 1", "3, 2", "4, 4", "8, 64", "100, 64"})
+    @DisplayName("the first f failures may be those of faulty primaries, and each further one doubles the time")
+    void doublesAfterFFailures(int views, int seconds) {
+        fails(views);
+
         assertThat(patience.timeout()).isEqualTo(Duration.ofSeconds(seconds));
     }
 
     @Test
-    @DisplayName("a primary that worked and then failed says nothing about the next one")
-    void staysWhenAPrimaryFails() {
-        patience.onBatch();
-        waits(10);
-        patience.runOut();
-        patience.onLeft();
+    @DisplayName("faulty primaries that fail in each of their turns do not make anybody more patient")
+    void forgetsFailuresWhenAPrimaryWorks() {
+        fails(2);
+        orders(BATCHES, 1);
+        fails(2);
+
         assertThat(patience.ticks()).isEqualTo(10);
     }
 
     @Test
-    @DisplayName("where everything is slow the time grows until it fits, and stays there")
-    void growsWhereEverythingIsSlow() {
-        for (int tick = 1; tick <= 10; tick++) {
-            patience.onTick(tick);
-            if (tick == 5) {
-                patience.onBatch(); // An older request.
-            }
-        }
-        patience.runOut();
-        patience.onLeft();
-        assertThat(patience.ticks()).isEqualTo(20);
+    @DisplayName("where everything is slow the time stays long, and it halves when everything is fast again")
+    void staysWhereEverythingIsSlow() {
+        fails(4);
+        orders(10 * BATCHES, 11);
+        assertThat(patience.ticks()).isEqualTo(40);
 
-        for (int batch = 0; batch < 10 * BATCHES; batch++) {
-            waits(12);
-            patience.onBatch();
-        }
+        orders(BATCHES, 10);
         assertThat(patience.ticks()).isEqualTo(20);
-
-        // Everything is fast again; the batches before it are not judged by that.
-        for (int batch = 0; batch < 2 * BATCHES; batch++) {
-            waits(1);
-            patience.onBatch();
-        }
+        orders(BATCHES, 1);
         assertThat(patience.ticks()).isEqualTo(10);
-    }
-
-    /** A request comes, and so many status intervals end before it is executed. */
-    private void waits(int ticks) {
-        for (int tick = 1; tick <= ticks; tick++) {
-            patience.onTick(tick);
-        }
     }
 }

@@ -13,7 +13,7 @@ import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.replica.CommonParts;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,8 +31,8 @@ class SynchronizerStepsTest extends TestParts {
         return step(() -> IntStream.of(peers).forEach(peer -> synchronizer.onPeerView(id(peer), new View(view))));
     }
 
-    private Step tick(long oldestWaiting) {
-        return step(() -> synchronizer.onTick(oldestWaiting));
+    private Step tick(long silentTicks) {
+        return step(() -> synchronizer.onTick(silentTicks));
     }
 
     private Step suspects() {
@@ -105,20 +105,81 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void aRequestThatWaitsForTheTimeoutIsSuspicious() {
+    void silenceForATimeoutActsAtOnce() {
         assertThat(tick(9).effects()).isEmpty();
         assertThat(wishes(tick(10))).containsExactly(1L);
     }
 
-    @Test
-    void soIsAnythingElseThatWaitsThatLong() {
-        assertThat(step(() -> synchronizer.onWaited(9, "it")).effects()).isEmpty();
-        assertThat(wishes(step(() -> synchronizer.onWaited(10, "it")))).containsExactly(1L);
+    private Step complains() {
+        return step(() -> synchronizer.complain("a reason"));
+    }
 
+    @Test
+    void aComplaintCountsAfterATermOfThreeTimeouts() {
+        repeat(29, () -> tick(0));
+        assertThat(complains().effects()).isEmpty();
+
+        tick(0);
+
+        assertThat(wishes(complains())).containsExactly(1L);
         areIn(1, 2);
-        assertThat(synchronizer.timeoutDoublings())
-                .as("the view made progress meanwhile")
-                .isEqualTo(1);
+        assertThat(synchronizer.timing().failures()).isZero();
+    }
+
+    @Test
+    void aTermBeginsWhenAQuorumHasReachedTheView() {
+        repeat(30, () -> tick(0));
+        asks(2, 2);
+        asks(3, 2);
+        repeat(100, () -> tick(0));
+        areIn(2, 2, 3);
+        repeat(9, () -> tick(0));
+        synchronizer.enter(new View(2));
+        repeat(20, () -> tick(0));
+        assertThat(complains().effects()).isEmpty();
+
+        tick(0);
+
+        assertThat(wishes(complains())).containsExactly(3L);
+    }
+
+    /** The renewed epoch begins under replica 1, in view 1. */
+    private void renewDuring(int holder, long ticks) {
+        use(keys.renewedAt(seq(4)), new CommonParts());
+        synchronizer = parts.synchronizer;
+        synchronizer.inherit(new Carryover.Timing(0, 0, Optional.of(new Carryover.Term(id(holder), ticks))));
+        synchronizer.onStarted();
+        synchronizer.enter(new View(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 29, 3", "3, 30, 4", "0, 5, 4", "1, 30, 2"})
+    void afterARenewalAComplaintBringsBackTheReplicaWhoseTurnItIs(int holder, long ticks, long wish) {
+        renewDuring(holder, ticks);
+
+        assertThat(wishes(complains())).containsExactly(wish);
+    }
+
+    @Test
+    void theFirstPrimaryAfterARenewalHasItsTermIfItIsNextAnyway() {
+        renewDuring(0, 30);
+        repeat(29, () -> tick(0));
+
+        assertThat(complains().effects()).isEmpty();
+    }
+
+    @Test
+    void anInterruptedTermGoesOnWhereItWas() {
+        renewDuring(3, 25);
+        repeat(100, () -> tick(0));
+        areIn(3, 2, 3);
+        synchronizer.enter(new View(3));
+        repeat(4, () -> tick(0));
+        assertThat(complains().effects()).isEmpty();
+
+        tick(0);
+
+        assertThat(wishes(complains())).containsExactly(4L);
     }
 
     @Test
@@ -162,7 +223,8 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void theNextViewGetsTwiceTheTimeAfterANewViewThatDidNotCome() {
+    void theNextViewGetsTwiceTheTimeAfterMoreThanFFailures() {
+        tick(10);
         areIn(2, 2, 3);
         timerFires(2);
 
@@ -193,7 +255,7 @@ class SynchronizerStepsTest extends TestParts {
 
         assertThat(tick(0).effects()).isEmpty();
         areIn(3, 2, 3);
-        assertThat(synchronizer.timeoutDoublings()).isOne();
+        assertThat(synchronizer.timing().failures()).isOne();
     }
 
     @Test
@@ -275,30 +337,9 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void itSupportsAPeerOnlyIfThatWantsMoreAndTheViewHasBegun() {
-        assertThat(step(() -> synchronizer.supportPeer("why")).effects()).isEmpty();
-        areIn(2, 2, 3);
-        asks(0, 3);
-        assertThat(step(() -> synchronizer.supportPeer("why")).effects()).isEmpty();
-
-        synchronizer.enter(new View(2));
-
-        assertThat(wishes(step(() -> synchronizer.supportPeer("why")))).containsExactly(3L);
-    }
-
-    @Test
-    void neitherItsOwnWishNorPeersInItsViewNeedSupport() {
-        areIn(2, 2, 3);
-        synchronizer.enter(new View(2));
-        suspects();
-
-        assertThat(step(() -> synchronizer.supportPeer("why")).effects()).isEmpty();
-    }
-
-    @Test
     void p5AnEpochBeginsInItsFirstViewWithTheTimeoutOfTheLast() {
         use(keys.renewedAt(seq(4)), new CommonParts());
-        parts.synchronizer.inherit(new Carryover(2, 0, List.of(), new TreeMap<>()));
+        parts.synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty()));
 
         parts.synchronizer.onStarted();
 
@@ -308,7 +349,7 @@ class SynchronizerStepsTest extends TestParts {
 
     @Test
     void theTimeoutHalvesAfter32QuickBatches() {
-        synchronizer.inherit(new Carryover(2, 0, List.of(), new TreeMap<>()));
+        synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty()));
         tick(11);
         repeat(32, synchronizer::onProgress);
         tick(10);

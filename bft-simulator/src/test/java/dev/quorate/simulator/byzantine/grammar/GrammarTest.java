@@ -39,6 +39,7 @@ final class GrammarTest {
             MessageType.FETCH_PROOF,
             MessageType.FETCH_BACKUP,
             MessageType.WATCH,
+            MessageType.COMPLAINT,
             MessageType.INSPECT,
             MessageType.INSPECTION);
 

@@ -1,0 +1,119 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.smr.Recent;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The clock of a session, what the session has measured, and the timeouts that follow from that. Every estimate expires, and none
+ * depends on one backup. All times are in nanoseconds.
+ */
+final class CallTimes {
+    /** A call passes five links, and one between two replicas may be as long as a whole round trip from the client. */
+    private static final int ROUND_TRIPS_IN_A_CALL = 4;
+
+    /** For so many bytes in flight, a call may take half a retry longer, but at most {@link #MOST_STEPS} times. */
+    private static final int BYTES_OF_A_STEP = 16 << 10;
+
+    private static final int MOST_STEPS = 8;
+    private static final long EXPIRY = Duration.ofSeconds(5).toNanos();
+    /** The latest call counts for this fraction of the usual time. */
+    private static final int SMOOTHING = 4;
+
+    private long now;
+    private int f;
+    private long retry;
+    private long longestRetry;
+
+    private long usual;
+    private long usualAt;
+    /** Until {@code n-f} replicas had answered a question, which no primary can delay. */
+    private Recent roundTrip;
+    /** How long each replica has taken to deliver a large result. */
+    private final Map<ReplicaId, Recent> deliveries = new TreeMap<>();
+
+    /** Forgets all estimates: the replicas may be in other places now. */
+    void configure(ClusterConfig config) {
+        f = config.f();
+        retry = config.limits().period(Limit.CLIENT_RETRY).toNanos();
+        longestRetry =
+                Math.max(retry, config.limits().period(Limit.CLIENT_TIMEOUT).toNanos() / 2);
+        usual = 0;
+        roundTrip = Recent.highest(2 * retry);
+        deliveries.clear();
+    }
+
+    /** The time of the current event. */
+    long now() {
+        return now;
+    }
+
+    void setClock(long nanos) {
+        now = nanos;
+    }
+
+    // --- samples
+
+    void onCall(long latency) {
+        usual = usual() == 0 ? latency : usual + (latency - usual) / SMOOTHING;
+        usualAt = now;
+    }
+
+    void onRoundTrip(long nanos) {
+        roundTrip.add(nanos, now);
+    }
+
+    void onDelivery(ReplicaId replica, long nanos) {
+        deliveries.computeIfAbsent(replica, absent -> Recent.highest(EXPIRY)).add(nanos, now);
+    }
+
+    /** The smoothed time of an ordered call; 0 if there was none lately. */
+    private long usual() {
+        return now - usualAt > EXPIRY ? 0 : usual;
+    }
+
+    // --- timeouts
+
+    /** The configured {@code clientRetryMillis}. */
+    long configuredRetry() {
+        return retry;
+    }
+
+    /** How long the replicas may work on a call, if the session has so many bytes in flight. */
+    long allowanceForWork(long bytesInFlight) {
+        return retry / 2 * (1 + Math.min(MOST_STEPS, bytesInFlight / BYTES_OF_A_STEP));
+    }
+
+    /** How long a call may spend on the links. */
+    long allowanceForLinks() {
+        return ROUND_TRIPS_IN_A_CALL * roundTrip.value(now).orElse(0);
+    }
+
+    /** When a call that all replicas should have answered counts as lost: never before {@code clientRetryMillis}. */
+    long retry(long bytesInFlight) {
+        long allowed = 2 * allowanceForWork(bytesInFlight) + allowanceForLinks();
+        return Math.min(longestRetry, Math.max(allowed, 2 * usual()));
+    }
+
+    /**
+     * How long a single replica is waited for, if the others have answered after {@code elapsed}: as long again, or as long as it
+     * would take to order a call, or twice what a correct replica has needed for a large result.
+     */
+    Duration hedge(long elapsed) {
+        long delivery = deliveries.values().stream()
+                .map(recent -> recent.value(now))
+                .filter(OptionalLong::isPresent)
+                .map(OptionalLong::getAsLong)
+                .sorted(Comparator.reverseOrder())
+                .skip(f)
+                .findFirst()
+                .orElse(0L);
+        return Duration.ofNanos(Math.min(longestRetry, Math.max(Math.max(elapsed, usual()), 2 * delivery)));
+    }
+}

@@ -1,0 +1,154 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.crypto.Bytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Complains to all replicas while a session's calls are slow (docs/pbft.md, "Replacing a primary"). All times are in nanoseconds.
+ *
+ * <p>Each call has an {@linkplain CallTimes allowance}. Slower calls add to a debt, and faster ones pay it off. Calls that are under
+ * way together share their time. Once in a retry, the session complains if the debt exceeds {@value #GRACE_RETRIES} retries. So one
+ * pause of a healthy primary is forgiven, but on average its calls must keep the allowance.
+ *
+ * <p>Before it adds to the debt, the session measures the round trip again, with a question that replicas answer at once.
+ */
+final class Complaints {
+    private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.COMPLAIN, 0);
+    private static final int GRACE_RETRIES = 2;
+    private static final int PROBE_IDS = 16;
+
+    private final ClientId self;
+    private final CallTimes times;
+    private final OutstandingRequests outstanding;
+    private Sealer sealer;
+    private int available;
+
+    private long debt;
+    // The calls since the last review. Their excess does not allow for the links yet.
+    private long calls;
+    private long excess;
+    private int mostUnderWay = 1;
+    private long worstExcess;
+    private long heaviest;
+
+    private boolean isTimerRunning;
+    /** The question that is under way; null if there is none. Each has another id, so that late answers are ignored. */
+    private RequestId probe;
+
+    private long probes;
+    private long probedAt;
+    private final Set<ReplicaId> answered = new TreeSet<>();
+
+    Complaints(ClientId self, CallTimes times, OutstandingRequests outstanding) {
+        this.outstanding = outstanding;
+        this.self = self;
+        this.times = times;
+    }
+
+    /** The debt outlasts the epoch, because a faulty replica can end that. */
+    void configure(ClusterConfig config, Sealer by) {
+        sealer = by;
+        available = config.n() - config.f();
+        probe = null;
+    }
+
+    /** A request was sent. */
+    void watch(List<ClientEffect> effects) {
+        if (!isTimerRunning) {
+            isTimerRunning = true;
+            effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(times.configuredRetry())));
+        }
+    }
+
+    /** An outstanding request has been executed. */
+    void onExecuted(Outstanding request) {
+        mostUnderWay = Math.max(mostUnderWay, outstanding.size());
+        heaviest = Math.max(heaviest, outstanding.weight());
+        long over = excessOf(request);
+        calls++;
+        excess += over;
+        worstExcess = Math.max(worstExcess, over);
+    }
+
+    private long excessOf(Outstanding request) {
+        return times.now() - request.firstSentAt - request.allowance;
+    }
+
+    /** Time for a review. {@code session} is the session's present id. */
+    void onTimer(long session, List<ClientEffect> effects) {
+        Outstanding oldest = outstanding.oldestUnexecuted();
+        isTimerRunning = false;
+        if (probe == null && lateness(oldest) == 0) {
+            review(oldest, effects);
+        } else {
+            probe(session, effects);
+        }
+        if (oldest != null) {
+            watch(effects);
+        }
+    }
+
+    private void probe(long session, List<ClientEffect> effects) {
+        if (probe == null) {
+            probe = new RequestId(
+                    self, session + (1 + probes++ % PROBE_IDS) * RequestId.SESSION_STEP, RequestId.QUESTION);
+            probedAt = times.now();
+            answered.clear();
+        }
+        effects.add(new ClientEffect.SendToAll(sealer.seal(new Request(probe, Bytes.EMPTY))));
+    }
+
+    /** Whether this is the question that is under way. */
+    boolean isProbe(RequestId id) {
+        return id.equals(probe);
+    }
+
+    /** A replica has answered the {@linkplain #isProbe probe}. */
+    void onAnswer(ReplicaId replica, List<ClientEffect> effects) {
+        if (answered.add(replica) && answered.size() == available) {
+            probe = null;
+            times.onRoundTrip(times.now() - probedAt);
+            review(outstanding.oldestUnexecuted(), effects);
+        }
+    }
+
+    /** By how much the slowest call since the last review exceeds its allowance; 0 if none does. */
+    private long lateness(Outstanding oldest) {
+        return Math.max(beyondLinks(worstExcess), latenessOf(oldest));
+    }
+
+    private long latenessOf(Outstanding waiting) {
+        return waiting == null ? 0 : beyondLinks(excessOf(waiting));
+    }
+
+    private long beyondLinks(long nanos) {
+        return Math.max(0, nanos - times.allowanceForLinks());
+    }
+
+    private void review(Outstanding oldest, List<ClientEffect> effects) {
+        long grace = GRACE_RETRIES * times.configuredRetry();
+        long late = lateness(oldest);
+        debt = Math.max(0, Math.min(2 * grace, debt + (excess - calls * times.allowanceForLinks()) / mostUnderWay));
+        if (late > 0 && debt + latenessOf(oldest) > grace) {
+            Complaint complaint =
+                    new Complaint(self, TimeUnit.NANOSECONDS.toMillis(late), Math.max(heaviest, outstanding.weight()));
+            effects.add(new ClientEffect.SendToAll(sealer.seal(complaint)));
+        }
+        calls = 0;
+        mostUnderWay = 1;
+        excess = 0;
+        worstExcess = 0;
+        heaviest = 0;
+    }
+}

@@ -1,0 +1,77 @@
+package dev.quorate.core.smr.view;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.smr.Carryover;
+
+/**
+ * The time for which a primary stays in office whoever complains: {@value #TIMEOUTS} view timeouts. One is for its NEW-VIEW and one
+ * for its first batch, so a timeout that is too short runs out, and doubles, before the term does.
+ *
+ * <p>Replicas have their terms in turn. A faulty replica can end an epoch by rejoining, and the next one begins under another
+ * primary. So a renewal only <i>interrupts</i> the term: the epoch's first primary has none, and a complaint brings back the replica
+ * whose turn it is.
+ */
+final class Term {
+    private static final int TIMEOUTS = 3;
+
+    private final Patience patience;
+    private final int n;
+    private ReplicaId holder;
+    private long ticks;
+    private boolean isInterrupted;
+
+    Term(Patience patience, int n, ReplicaId first) {
+        this.patience = patience;
+        this.n = n;
+        this.holder = first;
+    }
+
+    Carryover.Term carryover() {
+        return new Carryover.Term(holder, ticks);
+    }
+
+    /** Takes over the term that was running when the last epoch was renewed. */
+    void inherit(Carryover.Term running, ReplicaId firstPrimary) {
+        holder = running.holder();
+        ticks = running.ticks();
+        isInterrupted = true;
+        if (firstPrimary.equals(holder) || firstPrimary.equals(next())) {
+            onPrimary(firstPrimary);
+        }
+    }
+
+    /** A view after the epoch's first one has this primary. */
+    void onPrimary(ReplicaId primary) {
+        if (!isInterrupted || !primary.equals(holder)) {
+            holder = primary;
+            ticks = 0;
+        }
+        isInterrupted = false;
+    }
+
+    /** A status interval has passed in which a quorum was in the view. */
+    void onTick() {
+        if (!isInterrupted) {
+            ticks++;
+        }
+    }
+
+    /** Whether complaints about the present primary do not count yet. */
+    boolean protectsPrimary() {
+        return !isInterrupted && !isOver();
+    }
+
+    /** The replica that should be the next primary. */
+    ReplicaId next() {
+        return isInterrupted && !isOver() ? holder : new ReplicaId((holder.value() + 1) % n);
+    }
+
+    private boolean isOver() {
+        return ticks >= length();
+    }
+
+    /** In status intervals. */
+    long length() {
+        return TIMEOUTS * patience.ticks();
+    }
+}

@@ -1,0 +1,183 @@
+package dev.quorate.core.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Result;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a client complains. Its retry is 100 ms, so a small call may take 50 ms, and the grace is 200 ms. */
+class ComplaintsTest {
+    private final ClientSteps client = ClientSteps.withManyOutstanding();
+    private final List<Complaint> complaints = new ArrayList<>();
+    private final List<Request> probes = new ArrayList<>();
+
+    /** How long three replicas take to answer a probe, and the view that they name. */
+    private int roundTripMillis = 1;
+
+    private int view;
+    private Request unanswered;
+    private int probeAge;
+    private long lastNumber;
+    private final List<ClientEffect> effects = new ArrayList<>();
+
+    private void note(ClientSteps step) {
+        List<ClientEffect> taken = step.take();
+        effects.addAll(taken);
+        complaints.addAll(ClientSteps.messagesIn(taken, Complaint.class));
+        for (Request request : ClientSteps.messagesIn(taken, Request.class)) {
+            if (request.id().isQuestion() && !request.equals(unanswered)) {
+                probes.add(request);
+                unanswered = request;
+                probeAge = 0;
+            }
+        }
+    }
+
+    private void pass(int millis) {
+        for (int i = 0; i < millis; i++) {
+            note(client.waits(1));
+            if (unanswered != null && ++probeAge >= roundTripMillis) {
+                Request probe = unanswered;
+                unanswered = null;
+                for (int replica = 1; replica < 4; replica++) {
+                    note(client.repliesTo(replica, view, probe.id(), Result.ok(Bytes.EMPTY)));
+                }
+            }
+            note(client.reviewsIfDue());
+        }
+    }
+
+    /** Makes {@code together} calls, which all take {@code millis}. */
+    private void call(int together, String operation, int millis) {
+        for (int i = 1; i <= together; i++) {
+            note(client.invokes(lastNumber + i, operation));
+        }
+        pass(millis);
+        for (int i = 1; i <= together; i++) {
+            lastNumber++;
+            note(client.replies(1, lastNumber, "A"));
+            note(client.replies(2, lastNumber, "A"));
+        }
+    }
+
+    private void calls(int count, int millis) {
+        for (int i = 0; i < count; i++) {
+            call(1, "a", millis);
+        }
+    }
+
+    @Test
+    void quickCallsCostNoMessage() {
+        calls(20, 50);
+
+        assertThat(probes).isEmpty();
+        assertThat(complaints).isEmpty();
+    }
+
+    @Test
+    void aClientComplainsWhileItsCallsAreSlowOnAverage() {
+        calls(7, 80);
+        assertThat(complaints).isEmpty();
+
+        calls(5, 80);
+        assertThat(complaints).isNotEmpty().allMatch(complaint -> complaint.lateMillis() == 80 - 50 - 4);
+
+        calls(5, 40);
+        complaints.clear();
+        calls(20, 40);
+        assertThat(complaints).isEmpty();
+    }
+
+    @Test
+    void aCallThatNeverEndsIsComplainedOfOnceInEachRetry() {
+        note(client.invokes(1, "a"));
+
+        pass(601);
+
+        assertThat(complaints).extracting(Complaint::lateMillis).containsExactly(247L, 347L, 447L, 547L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "32"})
+    void onePauseIsForgivenHoweverManyCallsItDelays(int together) {
+        call(together, "a", 190);
+        calls(20, 10);
+
+        assertThat(complaints).isEmpty();
+    }
+
+    @Test
+    void quickCallsAreNoCreditForLaterSlowOnes() {
+        calls(100, 5);
+
+        call(1, "a", 400);
+
+        assertThat(complaints).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"640, false", "800, true"})
+    void aCallMayTakeFourRoundTripsLonger(int millis, boolean complains) {
+        roundTripMillis = 150;
+
+        calls(6, millis);
+
+        assertThat(complaints.isEmpty()).isEqualTo(!complains);
+    }
+
+    @Test
+    void aRoundTripExpires() {
+        roundTripMillis = 150;
+        calls(3, 600);
+        roundTripMillis = 1;
+
+        calls(3, 600);
+
+        assertThat(complaints).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"140, false", "250, true"})
+    void aLargeCallMayTakeLonger(int millis, boolean complains) {
+        for (int i = 0; i < 8; i++) {
+            call(1, "a".repeat(32 << 10), millis);
+        }
+
+        assertThat(complaints.isEmpty()).isEqualTo(!complains);
+    }
+
+    @Test
+    void aLargeRequestFollowsTheNewPrimaryThatAProbeReveals() {
+        note(client.invokes(1, "a".repeat(32 << 10)));
+        view = 1;
+        effects.clear();
+
+        pass(250);
+
+        assertThat(effects)
+                .filteredOn(ClientEffect.Send.class::isInstance)
+                .singleElement()
+                .matches(effect -> ((ClientEffect.Send) effect).to().value() == 1);
+    }
+
+    @Test
+    void theRetransmissionTimerFollowsSlowCallsUntilTheEstimateExpires() {
+        calls(20, 300);
+        effects.clear();
+        call(1, "a", 300);
+        assertThat(ClientSteps.messagesIn(effects, Request.class))
+                .filteredOn(request -> !request.id().isQuestion())
+                .hasSize(1);
+
+        pass(5_001);
+
+        client.invokes(99, "b").whatever().waits(100).sendsToAll(22, "b");
+    }
+}

@@ -1,0 +1,83 @@
+package dev.quorate.core.smr.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What replica 1 of four passes on to the primary. Its share is 16,000 bytes in a status interval. */
+class ForwardingTest extends TestParts {
+    private final RequestHandler requests;
+
+    ForwardingTest() {
+        use(4, Limits.defaults());
+        requests = new RequestHandler(parts, () -> {}, false);
+    }
+
+    /** The sessions of the requests that go out when one request of each of so many sessions arrives. */
+    private List<Long> arrive(int sessions, int bytes) {
+        return sessionsIn(step(() -> {
+            for (int session = 1; session <= sessions; session++) {
+                Request request = new Request(new RequestId(new ClientId(0), session, 1), Bytes.wrap(new byte[bytes]));
+                requests.onRequest(keys.clientSealer(0).seal(request));
+            }
+        }));
+    }
+
+    private static List<Long> sessionsIn(Step step) {
+        return step.sent(Request.class).stream()
+                .map(request -> request.id().session())
+                .toList();
+    }
+
+    private List<Long> ticks(int count) {
+        List<Long> sessions = new ArrayList<>();
+        repeat(
+                count,
+                () -> sessions.addAll(sessionsIn(step(() -> {
+                    parts.pool.tick();
+                    parts.forwarding.onTick(false);
+                }))));
+        return sessions;
+    }
+
+    @Test
+    void smallRequestsGoOutAtOnce() {
+        assertThat(arrive(16, 3_000)).hasSize(16);
+    }
+
+    @Test
+    void largeRequestsGoOutInTurnsWithinTheShare() {
+        assertThat(arrive(4, 31_000)).containsExactly(1L);
+
+        assertThat(ticks(9)).containsExactly(1L, 2L, 3L, 4L, 1L);
+    }
+
+    @Test
+    void evenTheLargestGoOutTwiceInAViewTimeout() {
+        arrive(3, 1 << 20);
+
+        assertThat(ticks(10)).hasSize(2);
+    }
+
+    @Test
+    void aPrimaryThatIsReplacedPassesOnAllThatWaits() {
+        parts.synchronizer.resume(new View(1), true);
+        assertThat(arrive(4, 100_000)).isEmpty();
+
+        parts.synchronizer.resume(new View(2), true);
+        assertThat(sessionsIn(step(parts::onEntered))).containsExactly(1L, 2L, 3L, 4L);
+
+        parts.synchronizer.resume(new View(3), true);
+        assertThat(sessionsIn(step(parts::onEntered))).isEmpty();
+    }
+}

@@ -1,0 +1,182 @@
+package dev.quorate.core.smr.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.crypto.Bytes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What replica 1 holds against the primary. The timeout is ten status intervals of 100 ms, and a term thirty. */
+class PrimaryJudgeTest extends TestParts {
+    private static final ClientId CLIENT = new ClientId(0);
+    private static final int TERM = 30;
+
+    private final PrimaryJudge judge = parts.judge;
+    private long scheduled;
+    private long finished;
+
+    private boolean asks(Runnable event) {
+        return !step(event).sent(ReqViewChange.class).isEmpty();
+    }
+
+    /** Intervals pass in which the primary orders, and the service keeps up. */
+    private boolean asksWithin(int ticks) {
+        return asks(() -> repeat(ticks, () -> {
+            finished = ++scheduled;
+            tick(true, 0);
+        }));
+    }
+
+    private void tick(boolean isReady, long waited) {
+        judge.onTick(new PrimaryJudge.Progress(seq(scheduled), seq(finished), isReady, waited));
+    }
+
+    private boolean asksAfterComplaint(long lateMillis, long bytes) {
+        return asks(() -> judge.onComplaint(new Complaint(CLIENT, lateMillis, bytes)));
+    }
+
+    private boolean asksAfterRepeat(long session, long number) {
+        return asks(() -> judge.onRepeated(new Request(new RequestId(CLIENT, session, number), Bytes.EMPTY)));
+    }
+
+    @Test
+    void silenceCountsOnlyWhileSomethingWaitsAndTheReplicaIsReady() {
+        assertThat(asks(() -> repeat(20, () -> tick(true, 0)))).isFalse();
+        assertThat(asks(() -> repeat(20, () -> tick(false, 99)))).isFalse();
+        assertThat(asks(() -> repeat(9, () -> tick(true, 99)))).isFalse();
+
+        assertThat(asks(() -> tick(true, 99))).isTrue();
+    }
+
+    @Test
+    void anyBatchEndsTheSilence() {
+        repeat(9, () -> tick(true, 99));
+        finished = ++scheduled;
+
+        assertThat(asks(() -> repeat(10, () -> tick(true, 99)))).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"19, false", "20, true"})
+    void aComplaintStandsForTwoRetriesAndActsWhenTheTermEnds(int ticksBefore, boolean acts) {
+        asksWithin(ticksBefore);
+
+        assertThat(asksAfterComplaint(1, 0)).isFalse();
+
+        assertThat(asksWithin(TERM - 1 - ticksBefore)).isFalse();
+        assertThat(asksWithin(1)).isEqualTo(acts);
+    }
+
+    @Test
+    void eachClientThatComplainsIsReportedOnceInAView() {
+        Runnable twice = () -> repeat(2, () -> judge.onComplaint(new Complaint(CLIENT, 1, 0)));
+        assertThat(step(twice).notices(Notice.class)).containsExactly(new Notice.ClientComplains(CLIENT, id(0)));
+
+        judge.onEntered();
+
+        assertThat(step(twice).notices(Notice.ClientComplains.class)).hasSize(1);
+    }
+
+    @Test
+    void aNewViewIsNotBlamedForOldComplaints() {
+        asksWithin(TERM - 1);
+        asksAfterComplaint(1, 0);
+
+        judge.onEntered();
+
+        assertThat(asksWithin(5)).isFalse();
+    }
+
+    @Test
+    void twiceTheLagOfTheOwnServiceIsDeductedUntilThatExpires() {
+        asksWithin(TERM);
+        scheduled++;
+        repeat(11, () -> tick(false, 0));
+        asksWithin(1);
+        assertThat(asksAfterComplaint(2_000, 0)).isFalse();
+
+        asksWithin(44);
+
+        assertThat(asksAfterComplaint(1, 0)).isTrue();
+    }
+
+    @Test
+    void aLongerWaitCountsAlthoughTheServiceLags() {
+        asksWithin(TERM);
+        scheduled++;
+        repeat(11, () -> tick(false, 0));
+
+        assertThat(asksAfterComplaint(2_001, 0)).isTrue();
+    }
+
+    @Test
+    void theTimeOfEightUisIsDeducted() {
+        parts.synchronizer.allowForUis(25);
+        asksWithin(2 * TERM);
+
+        assertThat(asksAfterComplaint(200, 0)).isFalse();
+        assertThat(asksAfterComplaint(201, 0)).isTrue();
+    }
+
+    /** A slow machine takes in 64,000 bytes in an interval. */
+    @ParameterizedTest
+    @CsvSource({"10, 1, 1000", "1, 10, 100", "200, 1, 5000"})
+    void aCrowdOfClientsExcusesARoundOfTurnsButOneClientOnlyItsOwn(int clients, int requestsOfEach, long excused) {
+        asksWithin(TERM);
+        for (int client = 0; client < clients; client++) {
+            Request large = new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[64_000]));
+            repeat(requestsOfEach, () -> judge.onScheduled(large));
+        }
+
+        assertThat(asksAfterComplaint(excused, 64_000)).isFalse();
+        assertThat(asksAfterComplaint(excused + 1, 64_000)).isTrue();
+    }
+
+    @Test
+    void theTurnsOfOtherClientsExpire() {
+        judge.onScheduled(new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[640_000])));
+        asksWithin(99);
+        assertThat(asksAfterComplaint(1, 640_000)).isFalse();
+
+        asksWithin(1);
+
+        assertThat(asksAfterComplaint(1, 640_000)).isTrue();
+    }
+
+    @Test
+    void anythingThatWaitsForATermIsAComplaint() {
+        asksWithin(TERM);
+
+        assertThat(asks(() -> judge.onWaited(TERM - 1, "it"))).isFalse();
+        assertThat(asks(() -> judge.onWaited(TERM, "it"))).isTrue();
+    }
+
+    @Test
+    void aRequestThatIsRepeatedForATermIsAComplaintWhateverElseTheClientSends() {
+        asksWithin(TERM);
+        asksAfterRepeat(1, 5);
+        asksWithin(TERM - 1);
+        assertThat(asksAfterRepeat(1, 5)).isFalse();
+        assertThat(asksAfterRepeat(2, 1)).isFalse();
+        asksWithin(1);
+        assertThat(asksAfterRepeat(1, 6)).isFalse();
+
+        assertThat(asksAfterRepeat(1, 4)).isTrue();
+    }
+
+    @Test
+    void newRequestsThatGoToAllAreNoComplaint() {
+        for (int number = 1; number <= 10; number++) {
+            assertThat(asksAfterRepeat(1, number)).isFalse();
+            assertThat(asksWithin(10)).isFalse();
+        }
+    }
+}
