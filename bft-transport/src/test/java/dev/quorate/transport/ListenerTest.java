@@ -1,5 +1,6 @@
 package dev.quorate.transport;
 
+import dev.quorate.core.message.Complaint;
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -101,6 +102,19 @@ class ListenerTest {
         eventually().until(() -> suspects.contains(new ReplicaId(0)));
         cluster.kill(1);
         assertThat(heard).endsWith("stopped");
+    }
+
+    @Test
+    void aClientThatComplainsIsNamed() throws Exception {
+        create(1);
+        start(1, new Words());
+        ClusterKeys keys = ClusterKeys.of(cluster);
+
+        try (TestPeer client = TestPeer.member(keys, keys.port(1), keys.client(0), 1)) {
+            client.send(keys.clientSealer(0).seal(new Complaint(new ClientId(0), 1_000, 0)).frame());
+
+            eventually().until(() -> heard.contains("client 0 complains"));
+        }
     }
 
     /** The first primary rotates, so the fourth change leads back to view 0. The listener's replica restarts in view 2. */
@@ -306,6 +320,11 @@ class ListenerTest {
         @Override
         public void peerSuspected(ReplicaId peer, String reason) {
             heard.add("suspects " + peer + ": " + reason);
+        }
+
+        @Override
+        public void clientComplained(ClientId client) {
+            heard.add(client + " complains");
         }
 
         @Override
