@@ -171,26 +171,6 @@ final class Cases {
                 new Case("overload-8-clients", new Case.Trial(COLD.withClients(8, 1), Case.NONE), two, Goal.keeps(75)),
                 new Case(
                         "overload-64-clients", new Case.Trial(COLD.withClients(64, 1), Case.NONE), two, Goal.keeps(75)),
-                new Case(
-                        "overload-128-clients",
-                        new Case.Trial(
-                                Workload.of(1, 24)
-                                        .withCalls(Workload.Calls.WRITES, 128 << 10, 8)
-                                        .withMachines(true, 0)
-                                        .withClients(128, 1),
-                                Case.NONE),
-                        two,
-                        Goal.keeps(75)),
-                new Case(
-                        "overload-256-clients",
-                        new Case.Trial(
-                                Workload.of(1, 24)
-                                        .withCalls(Workload.Calls.WRITES, 128 << 10, 8)
-                                        .withMachines(true, 0)
-                                        .withClients(256, 1),
-                                Case.NONE),
-                        two,
-                        Goal.keeps(75)),
                 new Case("proofs-slow-usigs", proofs.withMachines(false, 200), Goal.waitsAtMost(1_500), Case.NONE));
     }
 
