@@ -1,6 +1,5 @@
 package dev.quorate.transport;
 
-import dev.quorate.core.message.Complaint;
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -111,7 +111,9 @@ class ListenerTest {
         ClusterKeys keys = ClusterKeys.of(cluster);
 
         try (TestPeer client = TestPeer.member(keys, keys.port(1), keys.client(0), 1)) {
-            client.send(keys.clientSealer(0).seal(new Complaint(new ClientId(0), 1_000, 0)).frame());
+            client.send(keys.clientSealer(0)
+                    .seal(new Complaint(new ClientId(0), 1_000, 0))
+                    .frame());
 
             eventually().until(() -> heard.contains("client 0 complains"));
         }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Complains to all replicas while a session's calls are slow (docs/pbft.md, "Replacing a primary"). All times are in nanoseconds.
@@ -142,7 +141,7 @@ final class Complaints {
         debt = Math.max(0, Math.min(2 * grace, debt + (excess - calls * times.allowanceForLinks()) / mostUnderWay));
         if (late > 0 && debt + latenessOf(oldest) > grace) {
             Complaint complaint =
-                    new Complaint(self, TimeUnit.NANOSECONDS.toMillis(late), Math.max(heaviest, outstanding.weight()));
+                    new Complaint(self, Duration.ofNanos(late).toMillis(), Math.max(heaviest, outstanding.weight()));
             effects.add(new ClientEffect.SendToAll(sealer.seal(complaint)));
         }
         calls = 0;
