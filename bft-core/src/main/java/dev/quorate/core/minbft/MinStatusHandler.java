@@ -67,6 +67,7 @@ final class MinStatusHandler implements Retransmission.Progress {
     private int turn;
     private final long bytesPerTick;
     private long busyTicks;
+    private long ticksSinceAsked;
 
     MinStatusHandler(ReplicaParts parts, PositionLog<MinBftSlot> log, Streams streams, ViewChanges viewChanges) {
         this.parts = parts;
@@ -86,6 +87,7 @@ final class MinStatusHandler implements Retransmission.Progress {
     /** A status interval has passed. */
     void onTick() {
         given.clear();
+        ticksSinceAsked = asked.isEmpty() && busyTicks > 0 ? ticksSinceAsked + 1 : 0;
         busyTicks = Math.max(0, busyTicks - 1);
         asked.clear();
         Lack before = lack;
@@ -145,16 +147,20 @@ final class MinStatusHandler implements Retransmission.Progress {
         return !nextBefore.isEmpty() && nextBefore.get(stream.of.value()) == stream.next();
     }
 
-    /** A message of a stream has arrived, for the first time or again. */
+    /** A message of a stream has arrived. */
     void onArrived(Verified<? extends ReplicaMessage> message) {
-        long ticks =
+        if (message.ui().place() <= streams.of(message.message().replica()).last()) {
+            return; // Anybody can replay it.
+        }
+        long more =
                 Math.min(Retransmission.idleTicks(parts), 2L * message.frame().length() / bytesPerTick);
-        busyTicks = Math.max(busyTicks, ticks);
+        busyTicks = Math.max(busyTicks, more);
     }
 
-    /** Large messages have just arrived, so the next ones {@linkplain InTransit may be on their way}. A gap shows a real loss. */
+    /** Large messages have just arrived, so the next ones {@linkplain InTransit may be on their way}. A gap shows a real loss. And a faulty replica
+     * may keep sending large ones, so the replica asks in every idle status interval anyway. */
     private boolean mayBeInTransit() {
-        return busyTicks > 0;
+        return busyTicks > 0 && ticksSinceAsked < Retransmission.idleTicks(parts);
     }
 
     // --- fetching

@@ -20,11 +20,11 @@ public record Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
     /**
      * How long primaries are given.
      *
-     * @param failures in how many views the view timeout has run out, less those that were made up for
+     * @param doublings how often the view timeout has doubled
      * @param uiMillis how long a UI takes; 0 in PBFT
      * @param term the running term; empty if the next epoch's first primary begins a new one
      */
-    public record Timing(int failures, long uiMillis, Optional<Term> term) {}
+    public record Timing(int doublings, long uiMillis, Optional<Term> term) {}
 
     /** A replica's term as the primary, and how many status intervals of it have passed. */
     public record Term(ReplicaId holder, long ticks) {}

@@ -120,7 +120,7 @@ public final class Departure {
     }
 
     /**
-     * Failures belong to the timeout that was too short: they would multiply one that administrators have just raised. And after
+     * Doublings belong to the timeout that was too short: they would multiply one that administrators have just raised. And after
      * a change by administrators, the replicas may have other ids.
      */
     private Carryover carryover() {
@@ -130,7 +130,7 @@ public final class Departure {
         boolean isRenewal = next.epoch().number() == config.epoch().number();
         return new Carryover(
                 new Carryover.Timing(
-                        keepsTimeout ? timing.failures() : 0,
+                        keepsTimeout ? timing.doublings() : 0,
                         next.usig().isPresent() ? timing.uiMillis() : 0,
                         timing.term().filter(running -> isRenewal)),
                 parts.stateTransfer.fetched());

@@ -3,19 +3,20 @@ package dev.quorate.core.smr.view;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.smr.InTransit;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
  * How long a client may have to wait for its turn under a correct primary. While it waits for <i>b</i> bytes, each other client gets
- * up to <i>b</i>, too. So the bytes that were recently ordered for each client count up to <i>b</i>, at the speed of a {@linkplain
- * InTransit slow machine}. A crowd of clients excuses a long wait, and a view change would only add to their load. One client
+ * up to <i>b</i>, too. So the bytes that were recently ordered for each client count up to <i>b</i>, at {@value #BYTES_IN_A_RETRY} bytes
+ * for each {@code clientRetryMillis}. A crowd of clients excuses a long wait, and a view change would only add to their load. One client
  * excuses little, however much it sends.
  *
  * <p>Bound: two numbers for each client of the configuration.
  */
 final class FairRound {
+    private static final long BYTES_IN_A_RETRY = 320_000;
+
     private final long bytesPerTick;
     /** Half the clients' timeout. Bytes count for one or two periods, and no round is longer than one. */
     private final long periodTicks;
@@ -24,7 +25,7 @@ final class FairRound {
     private long tick;
 
     FairRound(Limits limits) {
-        bytesPerTick = InTransit.bytesPerTick(limits);
+        bytesPerTick = BYTES_IN_A_RETRY * limits.get(Limit.STATUS_INTERVAL) / limits.get(Limit.CLIENT_RETRY);
         periodTicks = Math.max(1, limits.get(Limit.CLIENT_TIMEOUT) / 2 / limits.get(Limit.STATUS_INTERVAL));
     }
 

@@ -2,13 +2,16 @@ package dev.quorate.core.smr.view;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * The view timeout: for how long a primary may be silent.
  *
- * <p>A view in which it runs out is a <i>failure</i>. The first {@code f} failures may be those of faulty primaries. Each further
- * one doubles the timeout. It halves after {@value #BATCHES} batches if no silence among them lasted for more than a quarter of it.
+ * <p>It doubles with each view in which it runs out, unless that view's primary is among the last {@code f} that have failed, or fewer
+ * have. So faulty primaries alone never double it. It halves after {@value #BATCHES} batches if no silence among them lasted for more than a quarter of it.
  * So where everything is slow it grows until it fits, and then stays.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
@@ -23,7 +26,10 @@ final class Patience {
     private final long intervalMillis;
     private final int f;
     private long uiMillis;
-    private int failures;
+    private int doublings;
+    /** The last {@code f} primaries under which the time ran out, the oldest first. */
+    private final Set<ReplicaId> failed = new LinkedHashSet<>();
+
     private boolean hasRunOut;
     /** Since the last {@value #BATCHES} batches, or since the view began. */
     private long longestSilence;
@@ -36,13 +42,13 @@ final class Patience {
         this.f = f;
     }
 
-    int failures() {
-        return failures;
+    int doublings() {
+        return doublings;
     }
 
     /** Takes over the timeout of the last epoch. */
-    void inherit(int earlierFailures) {
-        failures = Math.min(earlierFailures, f + MAX_DOUBLINGS);
+    void inherit(int earlierDoublings) {
+        doublings = earlierDoublings;
     }
 
     long uiMillis() {
@@ -65,7 +71,7 @@ final class Patience {
     }
 
     private long millis() {
-        return (timeoutMillis << Math.max(0, failures - f)) + millisForUis();
+        return (timeoutMillis << doublings) + millisForUis();
     }
 
     /** The timeout in status intervals: at least two, since the first may end as soon as a request arrives. */
@@ -87,17 +93,19 @@ final class Patience {
     void onBatch() {
         if (++batches == BATCHES) {
             if (4 * longestSilence <= Math.max(4, ticks())) {
-                failures = failures > f + 1 ? failures - 1 : 0;
+                doublings = Math.max(0, doublings - 1);
+                failed.clear();
             }
             batches = 0;
             longestSilence = 0;
         }
     }
 
-    /** The replica leaves its view. */
-    void onLeft() {
-        if (hasRunOut && failures < f + MAX_DOUBLINGS) {
-            failures++;
+    /** The replica leaves the view of this primary. */
+    void onLeft(ReplicaId primary) {
+        if (hasRunOut && failed.add(primary) && failed.size() > f) {
+            failed.remove(failed.iterator().next());
+            doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         }
         hasRunOut = false;
         longestSilence = 0;

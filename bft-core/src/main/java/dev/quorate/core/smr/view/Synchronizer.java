@@ -125,12 +125,12 @@ public final class Synchronizer {
 
     /** What the next epoch takes over. */
     public Carryover.Timing timing() {
-        return new Carryover.Timing(patience.failures(), patience.uiMillis(), Optional.of(term.carryover()));
+        return new Carryover.Timing(patience.doublings(), patience.uiMillis(), Optional.of(term.carryover()));
     }
 
     /** Takes over the timeout and the term of the last epoch. */
     public void inherit(Carryover.Timing earlier) {
-        patience.inherit(earlier.failures());
+        patience.inherit(earlier.doublings());
         patience.allowForUis(Math.max(patience.uiMillis(), earlier.uiMillis()));
         earlier.term().ifPresent(running -> term.inherit(running, firstView.primary(quorums.n())));
     }
@@ -270,7 +270,7 @@ public final class Synchronizer {
 
     private void leaveFor(View target) {
         stopTimer();
-        patience.onLeft();
+        patience.onLeft(primary());
         moveTo(target, Phase.GATHERING);
         effects.report(new Notice.ViewLeft(target));
         if (permits(Mode.Permission.CHANGE_VIEWS)) {

@@ -9,7 +9,7 @@ import dev.quorate.core.smr.Carryover;
  *
  * <p>Replicas have their terms in turn. A faulty replica can end an epoch by rejoining, and the next one begins under another
  * primary. So a renewal only <i>interrupts</i> the term: the epoch's first primary has none, and a complaint brings back the replica
- * whose turn it is.
+ * whose turn it is. The clock of the term keeps running.
  */
 final class Term {
     private static final int TIMEOUTS = 3;
@@ -33,7 +33,7 @@ final class Term {
     /** Takes over the term that was running when the last epoch was renewed. */
     void inherit(Carryover.Term running, ReplicaId firstPrimary) {
         holder = running.holder();
-        ticks = running.ticks();
+        ticks = running.ticks() + 1; // An epoch may be too short for a tick.
         isInterrupted = true;
         if (firstPrimary.equals(holder) || firstPrimary.equals(next())) {
             onPrimary(firstPrimary);
@@ -51,9 +51,7 @@ final class Term {
 
     /** A status interval has passed in which a quorum was in the view. */
     void onTick() {
-        if (!isInterrupted) {
-            ticks++;
-        }
+        ticks++;
     }
 
     /** Whether complaints about the present primary do not count yet. */

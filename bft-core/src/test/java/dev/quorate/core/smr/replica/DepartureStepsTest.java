@@ -73,13 +73,22 @@ class DepartureStepsTest extends TestParts {
         assertThat(step(departure::onTick).effects()).isEmpty();
 
         Event.Recovered memory = ends().get(0).memory();
-        assertThat(memory).isEqualTo(new Event.Recovered(new TreeMap<>(), List.of(), false, true, Map.of(), learned));
+        assertThat(memory)
+                .isEqualTo(new Event.Recovered(
+                        new TreeMap<>(),
+                        List.of(),
+                        false,
+                        true,
+                        Map.of(),
+                        new Carryover(
+                                new Carryover.Timing(2, 0, Optional.of(new Carryover.Term(id(2), 8))),
+                                learned.chunks())));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
     }
 
     @Test
-    void aChangeBeginsANewTermAndItsViewTimeoutIsNotMultipliedByOldFailures() {
+    void aChangeBeginsANewTermAndItsViewTimeoutIsNotMultipliedByOldDoublings() {
         parts.inherit(new Carryover(new Carryover.Timing(6, 0, TERM), new TreeMap<>()));
         String next = ClusterChange.of(keys.config())
                 .limit(Limit.VIEW_TIMEOUT, 7_000)

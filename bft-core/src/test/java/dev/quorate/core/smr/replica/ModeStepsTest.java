@@ -104,7 +104,7 @@ class ModeStepsTest extends TestParts {
     @Test
     void executedBatchesShortenTheTimeoutAgain() {
         use(4, Limits.defaults());
-        parts.inherit(new Carryover(new Carryover.Timing(2, 0, Optional.empty()), new TreeMap<>()));
+        parts.inherit(new Carryover(new Carryover.Timing(1, 0, Optional.empty()), new TreeMap<>()));
 
         for (int at = 1; at <= 32; at++) {
             schedule(Batches.nullBatch());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class PatienceTest {
     private void fails(int views) {
         for (int view = 0; view < views; view++) {
             patience.runOut();
-            patience.onLeft();
+            patience.onLeft(new ReplicaId(view % 5));
         }
     }
 
@@ -43,8 +44,8 @@ class PatienceTest {
     @DisplayName("a view that is left for another reason does not make anybody more patient")
     void doublesOnlyWhenItHasRunOut() {
         fails(2);
-        patience.onLeft();
-        patience.onLeft();
+        patience.onLeft(new ReplicaId(2));
+        patience.onLeft(new ReplicaId(3));
 
         assertThat(patience.timeout()).isEqualTo(Duration.ofSeconds(1));
     }
@@ -60,10 +61,10 @@ class PatienceTest {
 
     @Test
     @DisplayName("faulty primaries that fail in each of their turns do not make anybody more patient")
-    void forgetsFailuresWhenAPrimaryWorks() {
-        fails(2);
-        orders(BATCHES, 1);
-        fails(2);
+    void theSamePrimariesNeverDoubleIt() {
+        for (int round = 0; round < 10; round++) {
+            fails(2);
+        }
 
         assertThat(patience.ticks()).isEqualTo(10);
     }

@@ -123,7 +123,7 @@ class SynchronizerStepsTest extends TestParts {
 
         assertThat(wishes(complains())).containsExactly(1L);
         areIn(1, 2);
-        assertThat(synchronizer.timing().failures()).isZero();
+        assertThat(synchronizer.timing().doublings()).isZero();
     }
 
     @Test
@@ -153,7 +153,7 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 29, 3", "3, 30, 4", "0, 5, 4", "1, 30, 2"})
+    @CsvSource({"3, 28, 3", "3, 29, 4", "0, 5, 4", "1, 30, 2"})
     void afterARenewalAComplaintBringsBackTheReplicaWhoseTurnItIs(int holder, long ticks, long wish) {
         renewDuring(holder, ticks);
 
@@ -169,9 +169,9 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void anInterruptedTermGoesOnWhereItWas() {
-        renewDuring(3, 25);
-        repeat(100, () -> tick(0));
+    void theClockOfAnInterruptedTermKeepsRunning() {
+        renewDuring(3, 14);
+        repeat(10, () -> tick(0));
         areIn(3, 2, 3);
         synchronizer.enter(new View(3));
         repeat(4, () -> tick(0));
@@ -248,6 +248,7 @@ class SynchronizerStepsTest extends TestParts {
 
     @Test
     void enteringAViewLateEndsTheOwnWishButTheTimeoutWasTooShort() {
+        tick(10);
         areIn(2, 2, 3);
         timerFires(2);
 
@@ -255,7 +256,7 @@ class SynchronizerStepsTest extends TestParts {
 
         assertThat(tick(0).effects()).isEmpty();
         areIn(3, 2, 3);
-        assertThat(synchronizer.timing().failures()).isOne();
+        assertThat(synchronizer.timing().doublings()).isOne();
     }
 
     @Test
@@ -339,7 +340,7 @@ class SynchronizerStepsTest extends TestParts {
     @Test
     void p5AnEpochBeginsInItsFirstViewWithTheTimeoutOfTheLast() {
         use(keys.renewedAt(seq(4)), new CommonParts());
-        parts.synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty()));
+        parts.synchronizer.inherit(new Carryover.Timing(2, 0, Optional.empty()));
 
         parts.synchronizer.onStarted();
 
@@ -349,7 +350,7 @@ class SynchronizerStepsTest extends TestParts {
 
     @Test
     void theTimeoutHalvesAfter32QuickBatches() {
-        synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty()));
+        synchronizer.inherit(new Carryover.Timing(2, 0, Optional.empty()));
         tick(11);
         repeat(32, synchronizer::onProgress);
         tick(10);
