@@ -37,6 +37,9 @@ final class Run {
     private static final long MAX_STEPS = 5_000_000;
 
     private static final int OPERATIONS_IN_LAST_ROUND = 5;
+
+    /** Enough for several windows, and for a slow primary to outlast its term. */
+    private static final int OPERATIONS_UNDER_SLOWDOWNS = 20;
     /** So many of the runs without strategies end with an idle cluster. */
     private static final double SHARE_LEFT_IDLE = 0.25;
 
@@ -55,6 +58,7 @@ final class Run {
         this.cluster = cluster;
         this.capabilities = capabilities;
         this.injector = new FaultInjector(world, cluster.everybody(), cluster::replica, cluster::setClock);
+        world.observe(new WaitingClients(world, plan, cluster, injector::calmSinceNanos, this::complain)::observe);
         world.observe(observation -> results += observation instanceof Observation.Completed ? 1 : 0);
     }
 
@@ -94,8 +98,13 @@ final class Run {
      * as long as that is not needed (docs/epochs.md).
      */
     private boolean withstandsStrategies(long patience) {
-        new SustainedLoad(world, cluster, patience).run(this::runUntil).ifPresent(this::complain);
-        cluster.stopLiars();
+        if (plan.hasSlowdowns()) {
+            cluster.stopLiars();
+            startLastRound(1); // The others must be able to go on with whatever the liars have left behind.
+        } else {
+            new SustainedLoad(world, cluster, patience).run(this::runUntil).ifPresent(this::complain);
+            cluster.stopLiars();
+        }
         return clientsFinish(patience);
     }
 
@@ -154,7 +163,7 @@ final class Run {
         world.note("heal", "the network", "is timely from now on");
         injector.heal();
         world.network().setConditions(plan.healed());
-        startLastRound(OPERATIONS_IN_LAST_ROUND);
+        startLastRound(plan.hasSlowdowns() ? OPERATIONS_UNDER_SLOWDOWNS : OPERATIONS_IN_LAST_ROUND);
     }
 
     private void startLastRound(int operations) {

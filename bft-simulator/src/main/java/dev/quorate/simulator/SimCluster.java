@@ -12,6 +12,7 @@ import dev.quorate.simulator.byzantine.Adversary;
 import dev.quorate.simulator.byzantine.Behaviour;
 import dev.quorate.simulator.byzantine.ByzantineClient;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.byzantine.ClientStrategy;
 import dev.quorate.simulator.byzantine.HalfBelieved;
 import dev.quorate.simulator.byzantine.Loot;
 import dev.quorate.simulator.byzantine.LyingOutboxes;
@@ -155,8 +156,8 @@ final class SimCluster implements Operator.Machines {
 
     private boolean hasSlowUsig(ReplicaId id) {
         return plan.faults().stream()
-                .anyMatch(fault ->
-                        fault.kind() == Fault.Kind.SLOW_USIG && fault.group().contains(new Peer.OfReplica(id)));
+                .anyMatch(fault -> (fault.kind() == Fault.Kind.SLOW_USIG || fault.kind() == Fault.Kind.STALLED_USIG)
+                        && fault.group().contains(new Peer.OfReplica(id)));
     }
 
     /** Whether not more replicas are faulty than the cluster tolerates with that configuration, and somebody asks for something. */
@@ -374,7 +375,9 @@ final class SimCluster implements Operator.Machines {
                 loot,
                 victim,
                 LyingOutboxes.IDLE_NANOS);
-        if (plan.hasStrategies()) {
+        if (plan.hasSlowdowns()) {
+            client.adopt(ClientStrategy.COMPLAINS);
+        } else if (plan.hasStrategies()) {
             client.adoptStrategy();
         }
         byzantineClients.add(client);

@@ -23,6 +23,7 @@ import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.fault.Hardships;
 import dev.quorate.simulator.fault.MapRuns;
 import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.fault.SlowdownRuns;
 import dev.quorate.simulator.fault.Strategies;
 import dev.quorate.simulator.fault.Swarm;
 import dev.quorate.simulator.fault.Upgrades;
@@ -73,6 +74,7 @@ public final class Simulation {
     private boolean mild;
     private boolean onMap;
     private boolean watches;
+    private boolean slowdowns;
     private String signatureScheme = SimulatedSignatures.NAME;
     private Reduction reduction = Reduction.NONE;
     private CoreFactory cores = CoreFactory.PRODUCTION;
@@ -166,7 +168,7 @@ public final class Simulation {
 
     /**
      * Leaves out the hardships: unusual limits, a network that stays slow or broken, faults of the service, faults at
-     * protocol events, strategies, upgrades, and maps that were not asked for. The rest of each seed's plan stays the same.
+     * protocol events, strategies, slowdowns, upgrades, and maps that were not asked for. The rest of each seed's plan stays the same.
      */
     public Simulation mild() {
         this.mild = true;
@@ -191,6 +193,12 @@ public final class Simulation {
     public Simulation withWatches() {
         this.watches = true;
         return onMap();
+    }
+
+    /** Has faulty members try to keep correct clients waiting in every run, and not only in some. */
+    public Simulation withSlowdowns() {
+        this.slowdowns = true;
+        return this;
     }
 
     /** The signature scheme: {@link SimulatedSignatures} unless said otherwise, which is far faster than a real one. */
@@ -226,7 +234,9 @@ public final class Simulation {
     /** The plan of the run of a seed. */
     public RunPlan plan(long seed) {
         RunPlan plan = Swarm.plan(new Seed(seed), protocol, signatureScheme, replicas, manyChanges);
-        if (!mild) {
+        if (slowdowns || (!mild && SlowdownRuns.isDrawn(new Seed(seed), plan))) {
+            plan = SlowdownRuns.add(new Seed(seed), plan);
+        } else if (!mild) {
             plan = Hardships.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand);
         }
         if (!mild && manyChanges && isCommand) {
@@ -385,6 +395,9 @@ public final class Simulation {
         }
         if (mild) {
             command.append(" --mild");
+        }
+        if (slowdowns) {
+            command.append(" --slowdowns");
         }
         if (onMap) {
             command.append(watches ? " --watches" : " --map");

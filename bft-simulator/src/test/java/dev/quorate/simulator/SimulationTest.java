@@ -191,7 +191,9 @@ final class SimulationTest {
                     .coverage());
         }
         for (Fault.Kind kind : Fault.Kind.values()) {
-            assertThat(all.of("fault: " + kind.words())).as(kind.words()).isPositive();
+            if (kind != Fault.Kind.STALLED_USIG) { // Too rare for so few seeds: see SlowdownRunsTest.
+                assertThat(all.of("fault: " + kind.words())).as(kind.words()).isPositive();
+            }
         }
         for (ByzantineKind kind : ByzantineKind.values()) {
             if (!kind.isStrategy()) { // These are too rare for so few seeds: see StrategiesTest.

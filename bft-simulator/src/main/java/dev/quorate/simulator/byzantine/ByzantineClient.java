@@ -2,7 +2,9 @@ package dev.quorate.simulator.byzantine;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
@@ -21,6 +23,7 @@ import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.World;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -92,8 +95,13 @@ public final class ByzantineClient implements SimNetwork.Node {
 
     /** From now on it follows a strategy most of the time. */
     public void adoptStrategy() {
-        strategy = Optional.of(random.pick(List.of(ClientStrategy.values())));
-        world.coverage().count("byzantine client: " + strategy.get());
+        adopt(random.pick(List.copyOf(EnumSet.complementOf(EnumSet.of(ClientStrategy.COMPLAINS)))));
+    }
+
+    /** From now on it follows this strategy most of the time. */
+    public void adopt(ClientStrategy lasting) {
+        strategy = Optional.of(lasting);
+        world.coverage().count("byzantine client: " + lasting);
         enter(world.members().config());
     }
 
@@ -125,6 +133,7 @@ public final class ByzantineClient implements SimNetwork.Node {
                         .filter(replica -> random.chance(0.5))
                         .forEach(replica -> send(frame, replica));
             }
+            case COMPLAINS -> toAll(sealer.seal(new Complaint(id, Limit.CLIENT_TIMEOUT.max(), 0)));
             case KEEPS_ASKING -> {
                 repeated = repeated == null ? request(number++) : repeated;
                 toAll(repeated);

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.byzantine;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.kernel.Randomness;
 import java.util.List;
@@ -56,14 +57,34 @@ public enum ByzantineKind {
     KEEPS_OWN_START,
     PADS_STREAM,
     FILLS_QUOTA,
-    LEAVES_GAP;
+    LEAVES_GAP,
+
+    /** These strategies are {@linkplain #isSlowdown slowdowns}. */
+    IGNORES_CLIENTS,
+    DELAYS_REQUESTS,
+    TRICKLES_REQUESTS,
+    KEEPS_ASKING,
+    ORDERS_NULL_BATCHES,
+    FAVOURS_SOME,
+    FALLS_SILENT,
+    REPLAYS_IN_BURSTS,
+    SPOILS_CERTIFICATES;
+
+    /** Whether only the runs with slowdowns draw it. */
+    public boolean isSlowdown() {
+        return switch (this) {
+            case IGNORES_CLIENTS, DELAYS_REQUESTS, TRICKLES_REQUESTS, KEEPS_ASKING, ORDERS_NULL_BATCHES -> true;
+            case FAVOURS_SOME, FALLS_SILENT, REPLAYS_IN_BURSTS, SPOILS_CERTIFICATES -> true;
+            default -> false;
+        };
+    }
 
     /** Whether it is a strategy: it avoids what would give the replica away, and does harm only over many windows. */
     public boolean isStrategy() {
         return switch (this) {
             case REJOINS, REJOINS_TO_LEAD, CENSORS, HELPS_NOBODY -> true;
             case KEEPS_ALL_STARTS, KEEPS_ANOTHER_START, KEEPS_OWN_START, PADS_STREAM, FILLS_QUOTA, LEAVES_GAP -> true;
-            default -> false;
+            default -> isSlowdown();
         };
     }
 
@@ -131,6 +152,17 @@ public enum ByzantineKind {
             case PADS_STREAM -> new PadStream(random.pick(List.of(1, 2, 4)), false);
             case FILLS_QUOTA -> new PadStream(random.pick(List.of(1, 2, 4)), true);
             case LEAVES_GAP -> new Refusals.LeaveGap(random.skewed(1, 50));
+            case IGNORES_CLIENTS -> new Slowdowns.Deaf();
+            case DELAYS_REQUESTS ->
+                new Slowdowns.DelayRequests(
+                        random.pick(List.of(Limit.CLIENT_RETRY, Limit.VIEW_TIMEOUT)), random.fraction());
+            case TRICKLES_REQUESTS -> new Slowdowns.Trickle();
+            case KEEPS_ASKING -> new Slowdowns.KeepAsking();
+            case ORDERS_NULL_BATCHES -> new OrderNullBatches(random.skewed(1, 10));
+            case FAVOURS_SOME -> new Favour(random);
+            case FALLS_SILENT -> new Slowdowns.FallSilent(random.chance(0.2) ? 0 : random.between(1, 25));
+            case REPLAYS_IN_BURSTS -> new ReplayInBursts(random);
+            case SPOILS_CERTIFICATES -> new SpoilCertificates();
         };
     }
 }

@@ -9,5 +9,7 @@ public enum ClientStrategy {
     /** Sends each request to some replicas only. */
     ASKS_SOME,
     /** Repeats one request for ever, as if it lacked replies. */
-    KEEPS_ASKING
+    KEEPS_ASKING,
+    /** Complains of every primary. Only in runs with slowdowns. */
+    COMPLAINS
 }

@@ -86,6 +86,23 @@ public final class Slowdowns {
         }
     }
 
+    /** Stays connected, but sends nothing from some time on. */
+    static final class FallSilent implements Behaviour {
+        private final int timeouts;
+
+        /** @param timeouts after how many view timeouts of the run */
+        FallSilent(int timeouts) {
+            this.timeouts = timeouts;
+        }
+
+        @Override
+        public List<Outgoing> send(Outgoing original, Adversary adversary) {
+            return adversary.nowNanos() < nanos(adversary, Limit.VIEW_TIMEOUT, timeouts)
+                    ? List.of(original)
+                    : List.of();
+        }
+    }
+
     /** Keeps asking all others for votes, states, checkpoints and, as a backup, for the next view. */
     public static final class KeepAsking implements Behaviour {
         @Override

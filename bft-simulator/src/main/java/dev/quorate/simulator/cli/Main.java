@@ -71,6 +71,11 @@ public final class Main implements Callable<Integer> {
     private boolean watches;
 
     @Option(
+            names = "--slowdowns",
+            description = "Have faulty members keep clients waiting in every run, not only in some.")
+    private boolean slowdowns;
+
+    @Option(
             names = "--signatures",
             paramLabel = "SCHEME",
             defaultValue = SimulatedSignatures.NAME,
@@ -178,6 +183,9 @@ public final class Main implements Callable<Integer> {
         }
         if (map) {
             simulation.onMap();
+        }
+        if (slowdowns) {
+            simulation.withSlowdowns();
         }
         if (watches) {
             simulation.withWatches();

@@ -54,6 +54,9 @@ public final class SimulatedUsigs {
 
     private final Map<ReplicaId, Long> uiNanos = new TreeMap<>();
 
+    /** The machines whose counters are stalled, each with the answers that wait. */
+    private final Map<ReplicaId, List<Runnable>> stalled = new TreeMap<>();
+
     /** The counters of {@code n} replicas, each of a kind that is drawn. */
     public SimulatedUsigs(int n, Randomness random) {
         for (int i = 0; i < n; i++) {
@@ -187,6 +190,27 @@ public final class SimulatedUsigs {
     /** From now on, that machine's counter takes about so long for a UI, if it {@linkplain #block may be slow}. */
     public void setUiMillis(ReplicaId machine, long millis) {
         uiNanos.put(machine, TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    /** From now on, that machine's counter gives no answer, if it {@linkplain #block may be slow}. */
+    public void stall(ReplicaId machine) {
+        if (of(machine).mayBlock()) {
+            stalled.putIfAbsent(machine, new ArrayList<>());
+        }
+    }
+
+    /** That machine's counter answers again. */
+    public void resume(ReplicaId machine) {
+        Optional.ofNullable(stalled.remove(machine)).orElse(List.of()).forEach(Runnable::run);
+    }
+
+    /** Gives an answer of that machine's counter: at once, or when its stall ends. */
+    public void answer(ReplicaId machine, Runnable answer) {
+        if (stalled.containsKey(machine)) {
+            stalled.get(machine).add(answer);
+        } else {
+            answer.run();
+        }
     }
 
     /** How long that machine's counter takes for a UI, on average. */

@@ -86,7 +86,9 @@ public record Fault(
         DAMAGED_MAP("damaged map"),
 
         /** The replicas' USIGs take about {@code strength} milliseconds for each UI. */
-        SLOW_USIG("slow USIG");
+        SLOW_USIG("slow USIG"),
+        /** The replicas' USIGs finish no UI, while their protocols and services go on. */
+        STALLED_USIG("stalled USIG");
 
         private final String words;
 
@@ -126,11 +128,12 @@ public record Fault(
                         DIVERGENCE,
                         WRONG_PREDICTIONS,
                         DAMAGED_MAP,
-                        SLOW_USIG -> false;
+                        SLOW_USIG,
+                        STALLED_USIG -> false;
             };
         }
 
-        /** Whether only {@link LastingFaults}, {@link Hardships} or {@link MapRuns} draws it. */
+        /** Whether only {@link LastingFaults}, {@link Hardships}, {@link SlowdownRuns} or {@link MapRuns} draws it. */
         boolean isDrawnSeparately() {
             return switch (this) {
                 case NARROW_LINKS,
@@ -142,7 +145,8 @@ public record Fault(
                         DIVERGENCE,
                         WRONG_PREDICTIONS,
                         DAMAGED_MAP,
-                        SLOW_USIG -> true;
+                        SLOW_USIG,
+                        STALLED_USIG -> true;
                 default -> false;
             };
         }

@@ -51,6 +51,7 @@ public final class FaultInjector {
     private final Triggers triggers;
 
     private boolean healed;
+    private long lastEndNanos;
 
     /**
      * An injector.
@@ -120,11 +121,17 @@ public final class FaultInjector {
     /** Ends every fault that is not for ever. Only triggered ones still begin. */
     public void heal() {
         healed = true;
+        lastEndNanos = world.now();
         endAll(Fault::heals);
         for (Peer member : waiting) {
             replicaOf.apply(member).ifPresent(replica -> restart(replica, true));
         }
         waiting.clear();
+    }
+
+    /** Since when the network has been timely, and only faults that last for ever have been active; now if that is not so. */
+    public long calmSinceNanos() {
+        return healed && active.stream().noneMatch(Fault::heals) ? lastEndNanos : world.now();
     }
 
     private void begin(Fault fault) {
@@ -172,6 +179,7 @@ public final class FaultInjector {
             }
             case HUNG_SERVICE -> replicas(fault, SimReplica::hangService);
             case SLOW_USIG -> replicas(fault, replica -> world.usigs().setUiMillis(replica.id(), fault.strength()));
+            case STALLED_USIG -> replicas(fault, replica -> world.usigs().stall(replica.id()));
             case DIVERGENCE ->
                 replicas(fault, replica -> replica.health().corrupt(CORRUPTIONS.get(fault.strength() - 1)));
             case WRONG_PREDICTIONS -> setOutlook(fault, WRONG_OUTLOOKS.get(fault.strength() - 1));
@@ -202,6 +210,7 @@ public final class FaultInjector {
     }
 
     private void end(Fault fault) {
+        lastEndNanos = world.now();
         SimNetwork network = world.network();
         switch (fault.kind()) {
             case PARTITION ->
@@ -232,6 +241,7 @@ public final class FaultInjector {
             case CORRUPT_DISK -> replicas(fault, replica -> restart(replica, true));
             case HUNG_SERVICE -> replicas(fault, SimReplica::resumeService);
             case SLOW_USIG -> replicas(fault, replica -> world.usigs().setUiMillis(replica.id(), 0));
+            case STALLED_USIG -> replicas(fault, replica -> world.usigs().resume(replica.id()));
             case DIVERGENCE, DAMAGED_MAP -> {} // The replica has to repair itself.
             case WRONG_PREDICTIONS -> setOutlook(fault, ErraticPredictor.Outlook.RIGHT);
             case CRASH_WITHOUT_DISK -> replicas(fault, replica -> restart(replica, false));

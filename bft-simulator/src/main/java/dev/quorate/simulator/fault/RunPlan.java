@@ -165,9 +165,14 @@ public record RunPlan(
         return limits.get(Limit.WINDOW_BYTES) < Limit.WINDOW_BYTES.defaultValue();
     }
 
-    /** Whether a faulty replica follows a strategy. Such a run goes on under sustained load. */
+    /** Whether a faulty replica follows a strategy. Without slowdowns, such a run goes on under sustained load. */
     public boolean hasStrategies() {
         return faulty.stream().flatMap(replica -> replica.kinds().stream()).anyMatch(ByzantineKind::isStrategy);
+    }
+
+    /** Whether this is one of the {@link SlowdownRuns}. */
+    public boolean hasSlowdowns() {
+        return faulty.stream().flatMap(replica -> replica.kinds().stream()).anyMatch(ByzantineKind::isSlowdown);
     }
 
     /** The plan in words, one line for each thing. */

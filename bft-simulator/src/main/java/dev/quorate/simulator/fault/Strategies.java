@@ -12,6 +12,7 @@ import dev.quorate.simulator.node.NodeTiming;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -25,13 +26,6 @@ public final class Strategies {
     private static final int MAX_REPLICAS = 5;
     /** Filling the quota takes as long as a dozen other runs. */
     private static final double SHARE_THAT_FILLS_QUOTA = 0.15;
-
-    /** With this probability a replica has one of these kinds. */
-    private record Choice(double probability, List<ByzantineKind> kinds) {
-        Choice(double probability, ByzantineKind... kinds) {
-            this(probability, List.of(kinds));
-        }
-    }
 
     /** In the order in which messages pass through them: a replica that rejoins has to see its own HANDOVER. */
     private static final List<Choice> OF_BOTH = List.of(
@@ -89,7 +83,7 @@ public final class Strategies {
                 plan.byzantineClients(),
                 fillsQuota ? 0 : plan.activeByzantineClients(),
                 isDrawn ? faulty() : plan.faulty(),
-                isDrawn ? faults() : plan.faults(),
+                isDrawn ? (isCalm ? List.of() : harmlessFaults(plan)) : plan.faults(),
                 plan.clockRates(),
                 isCalm ? 0 : plan.maxStartNanos(),
                 isCalm ? 0 : plan.faultPhaseNanos(),
@@ -107,14 +101,19 @@ public final class Strategies {
                     0, List.of(ByzantineKind.HELPS_NOBODY, ByzantineKind.FILLS_QUOTA, ByzantineKind.KEEPS_OWN_START)));
         }
         Randomness random = seed.stream("swarm: strategies");
+        return liars(plan, random, () -> kinds(random));
+    }
+
+    /** As many liars as the cluster tolerates, and mostly the first primary among them. */
+    static List<FaultyReplica> liars(RunPlan plan, Randomness random, Supplier<List<ByzantineKind>> kinds) {
         List<Integer> ids = new ArrayList<>(
-                random.shuffled(IntStream.range(0, replicas).boxed().toList()));
+                random.shuffled(IntStream.range(0, plan.replicas()).boxed().toList()));
         if (random.chance(0.6)) {
             Collections.swap(ids, 0, ids.indexOf(0));
         }
         return ids.stream()
-                .limit(protocol.maxFaulty(replicas))
-                .map(id -> faulty(id, kinds(random)))
+                .limit(plan.protocol().maxFaulty(plan.replicas()))
+                .map(id -> faulty(id, kinds.get()))
                 .toList();
     }
 
@@ -127,13 +126,7 @@ public final class Strategies {
         if (protocol == Protocol.MINBFT) {
             choices.addAll(OF_MINBFT);
         }
-        List<ByzantineKind> kinds = new ArrayList<>();
-        for (Choice choice : choices) {
-            if (random.chance(choice.probability())) {
-                kinds.add(random.pick(choice.kinds()));
-            }
-        }
-        return kinds.stream().anyMatch(ByzantineKind::isStrategy) ? kinds : kinds(random);
+        return Choice.draw(choices, random, ByzantineKind::isStrategy);
     }
 
     private List<PlannedChange> changes() {
@@ -143,11 +136,11 @@ public final class Strategies {
                 .toList();
     }
 
-    /** Without those that would make more replicas faulty. */
-    private List<Fault> faults() {
+    /** The plan's faults without those that would make more replicas faulty. */
+    static List<Fault> harmlessFaults(RunPlan plan) {
         List<Fault> kept = new ArrayList<>();
         for (Fault fault : plan.faults()) {
-            if (!isCalm && !fault.kind().loses() && fault.kind() != Fault.Kind.WRONG_CLOCK) {
+            if (!fault.kind().loses() && fault.kind() != Fault.Kind.WRONG_CLOCK) {
                 kept.add(new Fault(
                         kept.size(),
                         fault.kind(),

@@ -243,8 +243,17 @@ final class EpochRun {
                 untilCounted,
                 () -> process.disk().succeeds(() -> {
                     UniqueIdentifier ui = process.lifecycle().certify(wanted);
-                    after(nanos - untilCounted, () -> handle(new Event.Certified(ui, Duration.ofNanos(nanos))));
+                    after(nanos - untilCounted, () -> answer(ui, nanos));
                 }));
+    }
+
+    private void answer(UniqueIdentifier ui, long nanos) {
+        long due = world.now();
+        world.usigs()
+                .answer(
+                        replica.id(),
+                        () -> ifAlive(
+                                () -> handle(new Event.Certified(ui, Duration.ofNanos(nanos + world.now() - due)))));
     }
 
     private void after(long nanos, Runnable step) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * <p>A virtual second costs the more, the faster the links are. So cases in which primaries take turns have slower ones.
  */
 final class Cases {
-    /** A faulty primary has a term of at most five seconds, which leaves more than two thirds. */
+    /** A faulty primary has a term of three seconds, which leaves most of the run. */
     private static final Workload LAN = Workload.of(2, 16);
 
     /** For faults that no view change ends. */

@@ -4,10 +4,15 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.client.ClientProtocol;
+import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.minbft.MinBftReplica;
 import dev.quorate.core.minbft.MinBftRules;
@@ -22,12 +27,15 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.wire.MessageRules;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.UiVerifier;
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -126,7 +134,11 @@ public final class BrokenCores {
 
     /** Replicas to which some events do not happen: without the rule that these are for. */
     public static CoreFactory ignoring(Predicate<Event> ignored) {
-        return wrapped(right -> new ReplicaProtocol() {
+        return wrapped(right -> ignoring(right, ignored));
+    }
+
+    private static ReplicaProtocol ignoring(ReplicaProtocol right, Predicate<Event> ignored) {
+        return new ReplicaProtocol() {
             @Override
             public List<Effect> handle(Event event) {
                 return ignored.test(event) ? List.of() : right.handle(event);
@@ -136,7 +148,7 @@ public final class BrokenCores {
             public ProtocolStatus status() {
                 return right.status();
             }
-        });
+        };
     }
 
     /** Replicas that ignore one type of message. */
@@ -149,6 +161,45 @@ public final class BrokenCores {
         return ignoring(event -> event instanceof Event.Received received
                 && (one.isInstance(received.message().message())
                         || other.isInstance(received.message().message())));
+    }
+
+    /** Replicas that ignore complaints, and each request that its client has sent before. */
+    public static CoreFactory deafToWaitingClients() {
+        return wrapped(right -> {
+            Set<RequestId> seen = new HashSet<>();
+            return ignoring(
+                    right,
+                    event -> event instanceof Event.Received received
+                            && (received.message().message() instanceof Complaint
+                                    || (received.message().message() instanceof Request request
+                                            && !request.id().isQuestion()
+                                            && !received.message().isForwarded()
+                                            && !seen.add(request.id()))));
+        });
+    }
+
+    /** Replicas of MinBFT that apply no rule to the certificate in a HANDOVER. */
+    public static CoreFactory lenientWithHandovers() {
+        return new CoreFactory() {
+            @Override
+            public ReplicaCore replica(
+                    ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
+                ReplicaCore right = CoreFactory.super.replica(config, identity, service, usig);
+                MessageRules strict = new MinBftRules(config);
+                MessageValidator lenient = right.validator().withRules(new MessageRules() {
+                    @Override
+                    public Optional<RejectionReason> violation(Message message) {
+                        return message instanceof Handover ? Optional.empty() : strict.violation(message);
+                    }
+
+                    @Override
+                    public boolean orders(MessageType type) {
+                        return strict.orders(type);
+                    }
+                });
+                return new ReplicaCore(right.id(), lenient, right.protocol(), right.service(), right.sealer());
+            }
+        };
     }
 
     /** Replicas that do not say some things. */

@@ -25,6 +25,7 @@ final class Conduct {
             new EpochDuty(),
             new ViewDuty(),
             new CheckpointDuty(),
+            new CheckpointCountDuty(),
             new PbftDuty(),
             counting,
             new StreamDuty(counting),

@@ -3,6 +3,7 @@ package dev.quorate.simulator.check.duty;
 import static dev.quorate.simulator.check.Invariant.ACCEPTABLE_VALUES;
 import static dev.quorate.simulator.check.Invariant.AGREED_VALUES;
 import static dev.quorate.simulator.check.Invariant.COMMIT_QUORUM;
+import static dev.quorate.simulator.check.Invariant.COUNTS_CHECKPOINTS;
 import static dev.quorate.simulator.check.Invariant.DURABLE_FIRST;
 import static dev.quorate.simulator.check.Invariant.EPOCHS;
 import static dev.quorate.simulator.check.Invariant.EXECUTES_IN_ORDER;
@@ -259,6 +260,20 @@ final class CommonDutiesTest {
     void aCheckpointIsStableByMatchingVotes() {
         replica.receives(checkpoint(0, 2, ROOT), checkpoint(2, 2, ROOT), checkpoint(3, 2, OTHER_ROOT));
         replica.breaks(STABLE_QUORUM, "3 matching", () -> replica.reports(new Notice.CheckpointStable(at(2), ROOT)));
+    }
+
+    @Test
+    void matchingVotesInTheWindowMakeACheckpointStable() {
+        replica.receives(checkpoint(0, 4, ROOT), checkpoint(2, 4, ROOT)).sends(checkpoint(1, 4, ROOT));
+        replica.breaks(COUNTS_CHECKPOINTS, "3 matching", () -> replica.receives(wish(0, 1)));
+    }
+
+    @Test
+    void votesBeyondTheWindowAndSecondVotesNeedNotCount() {
+        replica.receives(checkpoint(0, 6, ROOT), checkpoint(2, 6, ROOT), checkpoint(3, 6, ROOT));
+        replica.receives(
+                checkpoint(0, 2, OTHER_ROOT), checkpoint(0, 2, ROOT), checkpoint(2, 2, ROOT), checkpoint(3, 2, ROOT));
+        replica.receives(wish(0, 1)).holds();
     }
 
     @Test

@@ -1,0 +1,168 @@
+package dev.quorate.simulator.fault;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.network.LinkConditions;
+import dev.quorate.simulator.node.ClientPlan;
+import dev.quorate.simulator.node.NodeTiming;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Draws the runs in which faulty members try to keep correct clients waiting, without giving themselves away. Such a run has short
+ * timeouts, and clients that never give up.
+ */
+public final class SlowdownRuns {
+    private static final long MILLI = 1_000_000;
+    private static final double SHARE_OF_RUNS = 0.05;
+
+    /** Larger clusters cost too much. */
+    private static final int MAX_REPLICAS = 7;
+
+    /** A phase of stalls lasts for so many view timeouts, which is several terms. */
+    private static final int TIMEOUTS_WITH_STALLS = 30;
+
+    private static final int OPERATIONS_DURING_STALLS = 60;
+
+    /** In the order in which messages pass through them. */
+    private static final List<Choice> CHOICES = List.of(
+            new Choice(0.2, ByzantineKind.REJOINS, ByzantineKind.REJOINS_TO_LEAD),
+            new Choice(
+                    0.35,
+                    ByzantineKind.IGNORES_CLIENTS,
+                    ByzantineKind.DELAYS_REQUESTS,
+                    ByzantineKind.TRICKLES_REQUESTS),
+            new Choice(0.2, ByzantineKind.ORDERS_NULL_BATCHES),
+            new Choice(0.1, ByzantineKind.KEEPS_ASKING),
+            new Choice(0.25, ByzantineKind.SPOILS_CERTIFICATES),
+            new Choice(0.5, ByzantineKind.FAVOURS_SOME),
+            new Choice(0.25, ByzantineKind.REPLAYS_IN_BURSTS),
+            new Choice(0.25, ByzantineKind.FALLS_SILENT));
+
+    /** What happens besides the liars. */
+    private enum Faults {
+        /** Nothing, so that nothing else replaces a faulty primary. */
+        NONE,
+        /** The faults that the seed has drawn for the network and the machines. */
+        DRAWN,
+        /** The USIG of a correct replica stalls for many timeouts, while a faulty client has the views change. */
+        STALLS
+    }
+
+    private final Seed seed;
+    private final RunPlan plan;
+    private final Randomness random;
+    private final Faults faults;
+    private final int timeoutMillis;
+
+    private SlowdownRuns(Seed seed, RunPlan plan) {
+        this.seed = seed;
+        this.plan = plan;
+        this.random = seed.stream("swarm: slowdowns");
+        boolean stalls = plan.protocol() == Protocol.MINBFT && random.chance(0.3);
+        this.faults = stalls ? Faults.STALLS : random.chance(0.7) ? Faults.NONE : Faults.DRAWN;
+        this.timeoutMillis = random.pick(List.of(100, 200));
+    }
+
+    /** Whether this seed has slowdowns although nobody has asked for them. */
+    public static boolean isDrawn(Seed seed, RunPlan plan) {
+        return seed.stream("swarm: runs with slowdowns").chance(SHARE_OF_RUNS)
+                && plan.replicas() <= MAX_REPLICAS
+                && !Strategies.add(seed, plan).hasStrategies();
+    }
+
+    /** The plan of the {@link Swarm} with the slowdowns of this seed. A cluster that tolerates no fault gets none. */
+    public static RunPlan add(Seed seed, RunPlan plan) {
+        return plan.protocol().maxFaulty(plan.replicas()) == 0 ? plan : new SlowdownRuns(seed, plan).draw();
+    }
+
+    private RunPlan draw() {
+        List<FaultyReplica> liars = Strategies.liars(plan, random, this::kinds);
+        // Any other session would give the replicas another request to time, and so could end a wait by chance.
+        int clients = random.chance(0.6) ? 1 : plan.clients().size();
+        int faultyClients = faults == Faults.STALLS || random.chance(0.25) ? 1 : 0;
+        long faultPhase =
+                switch (faults) {
+                    case NONE -> 0;
+                    case DRAWN -> plan.faultPhaseNanos();
+                    case STALLS -> TIMEOUTS_WITH_STALLS * timeoutMillis * MILLI;
+                };
+        return new RunPlan(
+                plan.protocol(),
+                plan.signatureScheme(),
+                plan.replicas(),
+                limits(),
+                NodeTiming.usual(),
+                faults == Faults.DRAWN ? plan.conditions() : LinkConditions.timely(),
+                LinkConditions.timely(),
+                plan.clients().stream()
+                        .map(client -> client(client, faultPhase))
+                        .toList(),
+                clients,
+                Math.max(plan.byzantineClients(), faultyClients),
+                faultyClients,
+                liars,
+                faults(liars, faultPhase),
+                plan.clockRates(),
+                faults == Faults.DRAWN ? plan.maxStartNanos() : 0,
+                faultPhase,
+                0,
+                plan.service(),
+                plan.fastReads(),
+                plan.changes(),
+                plan.hastyOperator());
+    }
+
+    /** A stall does harm only once the others need that replica again. */
+    private List<ByzantineKind> kinds() {
+        return faults == Faults.STALLS && random.chance(0.6)
+                ? List.of(ByzantineKind.FALLS_SILENT)
+                : Choice.draw(CHOICES, random, ByzantineKind::isSlowdown);
+    }
+
+    private Limits limits() {
+        Randomness own = seed.stream("swarm: limits of runs with slowdowns");
+        int interval = own.pick(List.of(1, 1, 2, 4));
+        return plan.limits()
+                .with(Limit.CHECKPOINT_INTERVAL, interval)
+                .with(Limit.WINDOW, interval * own.between(2, interval == 4 ? 2 : 4))
+                .with(Limit.STATUS_INTERVAL, own.pick(List.of(20, 50)))
+                .with(Limit.IDLE_STATUS_INTERVAL, timeoutMillis)
+                .with(Limit.VIEW_TIMEOUT, timeoutMillis)
+                .with(Limit.CLIENT_RETRY, timeoutMillis / 2)
+                .with(Limit.CLIENT_TIMEOUT, Limit.CLIENT_TIMEOUT.max());
+    }
+
+    private ClientPlan client(ClientPlan drawn, long faultPhase) {
+        boolean lasts = faults == Faults.STALLS;
+        return new ClientPlan(
+                lasts ? OPERATIONS_DURING_STALLS : drawn.operations(),
+                drawn.operationsPerSession(),
+                1,
+                random.chance(0.6) ? 1 : drawn.pipeline(),
+                lasts ? 2 * faultPhase / OPERATIONS_DURING_STALLS : random.skewed(MILLI, 20 * MILLI),
+                0,
+                false,
+                random.chance(0.5));
+    }
+
+    private List<Fault> faults(List<FaultyReplica> liars, long faultPhase) {
+        if (faults != Faults.STALLS) {
+            return faults == Faults.DRAWN ? Strategies.harmlessFaults(plan) : List.of();
+        }
+        List<Peer> correct = new ArrayList<>(plan.machines().subList(0, plan.replicas()));
+        liars.forEach(liar -> correct.remove(new Peer.OfReplica(liar.id())));
+        return List.of(new Fault(
+                0,
+                Fault.Kind.STALLED_USIG,
+                random.between(0, faultPhase / 2),
+                random.between(faultPhase / 4, faultPhase),
+                List.of(random.pick(correct)),
+                0));
+    }
+}
