@@ -1,5 +1,6 @@
 package dev.quorate.simulator;
 
+import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
@@ -164,7 +165,10 @@ final class SimulationTest {
 
     @Test
     void whatIsLeftOutDoesNotHappen() {
-        long seed = 5;
+        long seed = LongStream.range(0, 100)
+                .filter(one -> !Simulation.ofRegisters().plan(one).faults().isEmpty())
+                .findFirst()
+                .orElseThrow();
         SimulationResult whole = Simulation.ofRegisters().run(seed);
         assertThat(whole.plan().faults()).isNotEmpty();
 

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
  * replica gets twice the time of the one before, beginning with twice that of the ordered request.
  *
  * <p>The end of a round through all replicas settles what one answer cannot. A refusal counts if {@code f+1} replicas give it. A
- * proof that lacks old handovers counts if no replica has more of them: a new member has none from before its time.
+ * proof that lacks old handovers counts if {@code n-f} replicas have answered and none has more of them: a new member has none from before its time.
  *
  * <p>Bound: {@code W_c} proofs, each with one earlier proof and one refusal of each replica.
  */
@@ -164,6 +164,7 @@ final class PendingProofs {
     private Optional<Result> settled(Fetch fetch) {
         Collection<Result> refusals = fetch.refusals.values();
         return Optional.ofNullable(fetch.best)
+                .filter(proof -> fetch.unanswered.size() <= config.f())
                 .map(proof -> Result.ok(proof.encode()))
                 .or(() -> refusals.stream()
                         .filter(refusal -> Collections.frequency(refusals, refusal) > config.f())

@@ -238,6 +238,17 @@ class PendingProofsTest {
     }
 
     @Test
+    void doesNotSettleForTheOnlyAnswerOfARound() {
+        beginAfterAChange(Optional.empty());
+        answers(1, withoutHandovers());
+        for (int late = 0; late < 3; late++) {
+            asked(timerFires());
+        }
+
+        assertThat(answers(3, proof())).isEqualTo(completion(proof()));
+    }
+
+    @Test
     void returnsNoProofThatTheNamedCheckerWouldRefuse() {
         beginAfterAChange(Optional.of(founding));
         List.of(1, 3, 0).forEach(replica -> answers(replica, withoutHandovers()));

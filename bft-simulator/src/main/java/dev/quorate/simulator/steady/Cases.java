@@ -31,7 +31,7 @@ final class Cases {
     private static final Workload WAN = Workload.of(50, 30).withClients(4, 1);
     private static final Workload FAR = Workload.of(250, 60).withClients(8, 1);
     private static final Workload BULK =
-            Workload.of(50, 15).withClients(1, 32).withCalls(Workload.Calls.WRITES, 16 << 10, 8);
+            Workload.of(50, 60).withClients(1, 32).withCalls(Workload.Calls.WRITES, 16 << 10, 8);
     private static final Workload LARGE_RESULTS = LAN_BRIEFLY.withCalls(Workload.Calls.WRITES, 16, 2048);
     private static final Workload SLOW_USIGS =
             Workload.of(1, 60).withClients(4, 1).withMachines(false, 200);

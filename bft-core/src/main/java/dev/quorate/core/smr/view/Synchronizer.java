@@ -135,9 +135,12 @@ public final class Synchronizer {
         earlier.term().ifPresent(running -> term.inherit(running, firstView.primary(quorums.n())));
     }
 
-    /** The replica has started in this epoch, for the first time or again. */
+    /** The replica has started in this epoch, for the first time or again. It asks for the replica whose term was interrupted. */
     public void onStarted() {
         follow();
+        if (term.isOwed() && permits(Mode.Permission.CHANGE_VIEWS)) {
+            ask(nextView(view));
+        }
     }
 
     // --- reasons to leave
@@ -147,13 +150,17 @@ public final class Synchronizer {
      * to blame, and moving on would only take this replica further from the others.
      */
     public void suspect(String reason) {
+        suspect(reason, view);
+    }
+
+    private void suspect(String reason, View atLeast) {
         if (!permits(Mode.Permission.CHANGE_VIEWS) || phase == Phase.GATHERING) {
             return;
         }
         if (reported.add(reason)) {
             effects.report(new Notice.PrimarySuspected(view, primary(), reason));
         }
-        ask(PeerViews.later(nextView(), peers.wishOf(self)));
+        ask(PeerViews.later(nextView(atLeast), peers.wishOf(self)));
         follow();
     }
 
@@ -169,17 +176,15 @@ public final class Synchronizer {
     }
 
     /**
-     * The lowest view in which a quorum can meet, from that of the replica whose term is next, and whose primary this replica has a
+     * The lowest view from {@code atLeast} and from that of the replica whose term is next, and whose primary this replica has a
      * connection to. At most {@code f} primaries are passed over for want of a connection, which is as many as may be dead. And
      * others may lie about where they are, so it is at most {@code n} views from here.
      */
-    private View nextView() {
+    private View nextView(View atLeast) {
         int n = quorums.n();
-        long meeting =
-                peers.meetingPoint(view, quorums.certificate()).orElse(view).number();
         long inTurn = view.number()
                 + Math.max(1, Math.floorMod(term.next().value() - primary().value(), n));
-        View next = new View(Math.min(Math.max(meeting, inTurn), view.number() + n));
+        View next = new View(Math.min(Math.max(atLeast.number(), inTurn), view.number() + n));
         for (int i = 0; i < quorums.f() && disconnected.contains(next.primary(n)); i++) {
             next = next.next();
         }
@@ -344,9 +349,10 @@ public final class Synchronizer {
         }
     }
 
+    /** Now all correct replicas have had time to come. Any earlier, a liar could complete the quorum in a view of its choice. */
     private void runOut(String reason) {
         patience.runOut();
-        suspect(reason);
+        suspect(reason, peers.meetingPoint(view, quorums.certificate()).orElse(view));
     }
 
     /**

@@ -8,8 +8,8 @@ import dev.quorate.core.smr.Carryover;
  * for its first batch, so a timeout that is too short runs out, and doubles, before the term does.
  *
  * <p>Replicas have their terms in turn. A faulty replica can end an epoch by rejoining, and the next one begins under another
- * primary. So a renewal only <i>interrupts</i> the term: the epoch's first primary has none, and a complaint brings back the replica
- * whose turn it is. The clock of the term keeps running.
+ * primary. So a renewal only <i>interrupts</i> the term: the epoch's first primary has none, and the replicas return to the one
+ * whose term it is. The clock of the term keeps running.
  */
 final class Term {
     private static final int TIMEOUTS = 3;
@@ -59,9 +59,14 @@ final class Term {
         return !isInterrupted && !isOver();
     }
 
+    /** Whether another replica than the present primary has a term left. */
+    boolean isOwed() {
+        return isInterrupted && !isOver();
+    }
+
     /** The replica that should be the next primary. */
     ReplicaId next() {
-        return isInterrupted && !isOver() ? holder : new ReplicaId((holder.value() + 1) % n);
+        return isOwed() ? holder : new ReplicaId((holder.value() + 1) % n);
     }
 
     private boolean isOver() {

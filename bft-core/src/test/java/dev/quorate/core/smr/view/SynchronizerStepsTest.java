@@ -144,12 +144,13 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     /** The renewed epoch begins under replica 1, in view 1. */
-    private void renewDuring(int holder, long ticks) {
+    private Step renewDuring(int holder, long ticks) {
         use(keys.renewedAt(seq(4)), new CommonParts());
         synchronizer = parts.synchronizer;
         synchronizer.inherit(new Carryover.Timing(0, 0, Optional.of(new Carryover.Term(id(holder), ticks))));
-        synchronizer.onStarted();
+        Step start = step(synchronizer::onStarted);
         synchronizer.enter(new View(1));
+        return start;
     }
 
     @ParameterizedTest
@@ -166,6 +167,12 @@ class SynchronizerStepsTest extends TestParts {
         repeat(29, () -> tick(0));
 
         assertThat(complains().effects()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 28, true", "3, 29, false", "1, 5, false"})
+    void afterARenewalItAsksAtOnceForTheReplicaThatHasATermLeft(int holder, long ticks, boolean asks) {
+        assertThat(wishes(renewDuring(holder, ticks))).isEqualTo(asks ? List.of(3L) : List.of());
     }
 
     @Test
@@ -327,14 +334,15 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 3", "100, 6"})
-    void itAsksForTheViewInWhichAQuorumCanMeetButNoFurtherThanOneRound(long theirs, long wish) {
+    @CsvSource({"4, 4", "100, 6"})
+    void afterATimeoutItAsksForTheViewInWhichAQuorumCanMeetButNoFurtherThanOneRound(long theirs, long wish) {
         areIn(2, 2, 3);
         synchronizer.recall(id(0), new View(theirs));
         synchronizer.onStatus(id(3), View.ZERO);
         synchronizer.recall(id(2), new View(theirs));
 
-        assertThat(wishes(suspects())).containsExactly(wish);
+        assertThat(wishes(suspects())).as("a liar may be faster than replica 3").containsExactly(3L);
+        assertThat(wishes(timerFires(2))).containsExactly(wish);
     }
 
     @Test
