@@ -1,21 +1,21 @@
 package dev.quorate.core.legacy;
 
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.wire.MessageRules;
 import java.util.Optional;
 
 /**
- * Releases up to commit {@code 3ca4e206} accepted a HANDOVER in which a faulty replica's CHECKPOINT names streams. They stored it,
- * or its certificate as a STABLE. These rules accept such records, and nothing else.
+ * Releases up to commit {@code 3ca4e206} took the certificate out of a HANDOVER even if a faulty replica's CHECKPOINT in it names
+ * streams. They stored it in a STABLE or a VIEW-CHANGE. These rules accept such records, and nothing else.
  */
 public final class EarlierHandovers implements MessageRules {
     @Override
     public Optional<RejectionReason> violation(Message message) {
-        boolean wasAccepted = (message instanceof Handover handover && namesStreamsAtTheEnd(handover.certificate()))
+        boolean wasAccepted = (message instanceof ViewChange left && namesStreamsAtTheEnd(left.stable()))
                 || (message instanceof Stable stable && namesStreamsAtTheEnd(stable.certificate()));
         return wasAccepted ? Optional.empty() : Optional.of(RejectionReason.BAD_CERTIFICATE);
     }

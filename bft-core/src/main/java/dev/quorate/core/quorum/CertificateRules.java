@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /**
  * The one rule for CHECKPOINTs and their certificates in an epoch, whichever message or file carries them. A replica passes on
- * and stores in one message what it got in another, so no carrier may demand less than any other. Signatures are checked elsewhere.
+ * and stores in one message what it got in another, so no carrier may demand less than any other. The exception is the
+ * {@linkplain #proves(Handover) HANDOVER}. Signatures are checked elsewhere.
  */
 public final class CertificateRules {
     private final int quorum;
@@ -62,6 +63,11 @@ public final class CertificateRules {
      * they can move the starts of the streams further.
      */
     public boolean proves(StableCertificate certificate) {
+        return hasAgreeingQuorum(certificate)
+                && certificate.checkpoints().stream().map(Signed::message).allMatch(this::isWellFormed);
+    }
+
+    private boolean hasAgreeingQuorum(StableCertificate certificate) {
         List<Signed<Checkpoint>> checkpoints = certificate.checkpoints();
         boolean hasQuorum = streams == 0 ? checkpoints.size() == quorum : checkpoints.size() >= quorum;
         if (!hasQuorum || !haveDistinctSenders(checkpoints)) {
@@ -73,15 +79,17 @@ public final class CertificateRules {
                 && at % checkpointInterval == 0
                 && checkpoints.stream()
                         .map(Signed::message)
-                        .allMatch(c -> isWellFormed(c)
-                                && c.sequenceNumber().equals(first.sequenceNumber())
-                                && c.vouchesForSame(first));
+                        .allMatch(c -> c.sequenceNumber().equals(first.sequenceNumber()) && c.vouchesForSame(first));
     }
 
-    /** Whether exactly a quorum vouches for the last state of an epoch, and for the configuration that follows. */
+    /**
+     * Whether exactly a quorum vouches for the last state of an epoch, and for the configuration that follows. Streams that a faulty
+     * signer names do not matter: earlier releases follow such a HANDOVER, and then it may be the only one there is. So its
+     * certificate has to be checked again before another message carries it.
+     */
     public boolean proves(Handover handover) {
         List<Signed<Checkpoint>> checkpoints = handover.certificate().checkpoints();
-        return proves(handover.certificate())
+        return hasAgreeingQuorum(handover.certificate())
                 && checkpoints.size() == quorum
                 && checkpoints.get(0).message().next().equals(Optional.of(Digest.sha256(handover.configuration())));
     }

@@ -9,13 +9,18 @@ import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
+import dev.quorate.core.View;
 import dev.quorate.core.client.ClientRules;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
+import dev.quorate.core.message.ViewChange;
+import dev.quorate.core.proof.Evidence;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -33,34 +38,67 @@ final class HandoverWithStreamsTest {
     private TestCluster keys;
     private LoopbackCluster cluster;
 
+    /** Replicas of earlier releases follow it, and then have no other one for those who come later. */
     @ParameterizedTest
     @CsvSource({"PBFT, 4", "MINBFT, 3"})
-    void replicasAndClientsRefuseIt(Protocol protocol, int n) {
-        Verified<Handover> plain = endEpoch(protocol, n, List.of());
-        assertThat(cluster.accepts(1, plain)).isTrue();
-        assertThat(new ClientRules(keys.config()).violation(plain.message())).isEmpty();
+    void replicasAndClientsFollowIt(Protocol protocol, int n) {
+        Verified<Handover> withStream = endEpoch(protocol, n);
 
-        Verified<Handover> withStream = endEpoch(protocol, n, List.of(StreamPosition.FIRST));
+        cluster.deliver(1, withStream);
 
-        assertThat(cluster.accepts(1, withStream)).isFalse();
+        assertThat(cluster.epoch(1).renewals()).isOne();
         assertThat(new ClientRules(keys.config()).violation(withStream.message()))
+                .isEmpty();
+        assertThat(Evidence.OF_BACKUP.reach(
+                        keys.config(),
+                        List.of(withStream.frame()),
+                        cluster.epoch(1).code()))
                 .isPresent();
+        restartAndAssertInNextEpoch();
     }
 
     @ParameterizedTest
     @CsvSource({"PBFT, 4", "MINBFT, 3"})
-    void aStoreOpensInWhichAnEarlierReleaseHasKeptIt(Protocol protocol, int n) {
-        Verified<Handover> withStream = endEpoch(protocol, n, List.of(StreamPosition.FIRST));
-        cluster.deliverUnchecked(1, withStream);
+    void itsCertificateIsRefusedInAStable(Protocol protocol, int n) {
+        Verified<Stable> stable = stableOf(endEpoch(protocol, n));
 
+        assertThat(cluster.accepts(1, stable)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PBFT, 4, false", "PBFT, 4, true", "MINBFT, 3, false"})
+    void aReplicaGoesOnFromAStoreInWhichAnEarlierReleaseHasKeptItsCertificate(
+            Protocol protocol, int n, boolean hasLeftItsView) {
+        Verified<Stable> kept = stableOf(endEpoch(protocol, n));
+        cluster.deliverUnchecked(1, kept);
+        // Its peers would refuse these.
+        cluster.lose((from, to, message) -> from == 1 && (message instanceof Stable || message instanceof ViewChange));
+        if (hasLeftItsView) {
+            for (int peer : List.of(2, 3)) {
+                cluster.deliver(1, keys.replicaSealer(peer).seal(new ReqViewChange(new ReplicaId(peer), new View(1))));
+            }
+        }
+
+        restartAndAssertInNextEpoch();
+    }
+
+    private void restartAndAssertInNextEpoch() {
         cluster.keepBusy(1, false);
         cluster.restart(1);
+        cluster.tick(20);
 
-        assertThat(cluster.stable(1))
-                .isEqualTo(withStream.message().certificate().sequenceNumber());
+        assertThat(cluster.epoch(1).renewals()).isOne();
+        assertThat(cluster.epoch(0)).isEqualTo(cluster.epoch(1));
+        assertThat(cluster.status(1).executed()).isEqualTo(cluster.epoch(1).begin());
     }
 
-    private Verified<Handover> endEpoch(Protocol protocol, int n, List<StreamPosition> streams) {
+    private Verified<Stable> stableOf(Verified<Handover> handover) {
+        ReplicaId sender = handover.message().replica();
+        return keys.replicaSealer(sender.value())
+                .seal(new Stable(sender, handover.message().certificate()));
+    }
+
+    private Verified<Handover> endEpoch(Protocol protocol, int n) {
         keys = TestCluster.of(
                 protocol,
                 n,
@@ -85,7 +123,8 @@ final class HandoverWithStreamsTest {
         cluster.deliver(0, itsKey.seal(new Rejoin(faulty, 1, 0, nonce, usig)));
         cluster.run();
         Checkpoint last = votes.get(0).message();
-        Checkpoint own = new Checkpoint(faulty, last.sequenceNumber(), last.root(), streams, last.next());
+        Checkpoint own =
+                new Checkpoint(faulty, last.sequenceNumber(), last.root(), List.of(StreamPosition.FIRST), last.next());
         votes.put(n - 1, itsKey.seal(own).signed());
         return itsKey.seal(new Handover(
                 faulty,

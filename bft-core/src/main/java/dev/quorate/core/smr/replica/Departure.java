@@ -7,6 +7,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.quorum.CertificateRules;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -50,8 +51,12 @@ public final class Departure {
     public void onHandover(Verified<Handover> handover) {
         boolean isOfThisEpoch =
                 handover.envelope().membershipEpoch() == config.epoch().code();
-        if (isOfThisEpoch && parts.execution.hasEnded() && !parts.checkpoints.hasDiverged()) {
-            parts.checkpoints.learn(handover.message().certificate());
+        StableCertificate proof = handover.message().certificate();
+        if (isOfThisEpoch
+                && parts.execution.hasEnded()
+                && !parts.checkpoints.hasDiverged()
+                && new CertificateRules(config).proves(proof)) {
+            parts.checkpoints.learn(proof);
         } else {
             prepare(handover);
         }
