@@ -26,8 +26,8 @@ public record Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
      */
     public record Timing(int doublings, long uiMillis, Optional<Term> term) {}
 
-    /** A replica's term as the primary, and how many status intervals of it have passed. */
-    public record Term(ReplicaId holder, long ticks) {}
+    /** A replica's term as the primary, how many status intervals of it have passed, and whether the epoch had complaints. */
+    public record Term(ReplicaId holder, long ticks, boolean hadComplaints) {}
 
     public Carryover {
         chunks = Collections.unmodifiableSortedMap(new TreeMap<>(chunks));

@@ -165,6 +165,31 @@ final class CheckpointOnDemandTest {
         assertThat(cluster.stable(1).value()).isEqualTo(16);
     }
 
+    /** A state may take longer to write than the primary rests, and longer than a view timeout. */
+    @ParameterizedTest
+    @CsvSource({"PBFT, 2, false", "PBFT, 3, false", "MINBFT, 3, false", "PBFT, 3, true"})
+    void nobodyCanUseUpTheWindowByAskingWhileAStateIsWritten(Protocol protocol, int level, boolean stops) {
+        begin(protocol, level);
+        cluster.lose((from, to, message) -> message instanceof Checkpoint);
+        writeAndAskForCheckpoint("a");
+
+        if (stops) {
+            write("b");
+            cluster.prepareToStop(2);
+        } else {
+            writeAndAskForCheckpoint("b");
+        }
+        cluster.tick(20);
+        write("c");
+        assertExecutedInView(0, "a", "b", "c");
+        cluster.tick(40);
+
+        cluster.lose((from, to, message) -> false);
+        cluster.tick(30);
+        assertThat(cluster.stable(1).value()).isEqualTo(16);
+        assertExecutedInView(0, "a", "b", "c");
+    }
+
     @ParameterizedTest
     @EnumSource
     void aMarkerGoesBeforeWaitingRequests(Protocol protocol) {

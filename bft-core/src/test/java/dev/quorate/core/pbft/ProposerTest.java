@@ -131,6 +131,7 @@ class ProposerTest {
 
         orderNothingUpTo(1, 4);
         assertThat(primary.status().ordered()).isEqualTo(seq(4));
+        primary.on(stable(1, 4, ROOT)).whatever();
         primary.afterTicks(9).on(stopsAt(5)).nothingElse();
         primary.afterTicks(1).on(stopsAt(4)).nothingElse();
         assertThat(proposed(primary.on(stopsAt(5)))).containsExactly(5L, 6L);

@@ -81,6 +81,8 @@ public final class Execution {
 
     private SequenceNumber scheduled = SequenceNumber.ZERO;
     private SequenceNumber executed = SequenceNumber.ZERO;
+    /** The last position that was scheduled and is not void. */
+    private SequenceNumber lastOrdered = SequenceNumber.ZERO;
     /** The positions after the last marker are void up to here. No state records this: they end at a checkpoint. */
     private SequenceNumber voidUpTo = SequenceNumber.ZERO;
 
@@ -141,7 +143,7 @@ public final class Execution {
     public void advance(Function<SequenceNumber, Optional<Batch>> committed) {
         while (!installing && !isAtCheckpoint() && !hasEnded()) {
             SequenceNumber next = scheduled.next();
-            boolean isVoid = !next.isAfter(voidUpTo);
+            boolean isVoid = isVoid(next);
             Optional<Batch> batch = isVoid ? Optional.of(Batches.nullBatch()) : committed.apply(next);
             if (batch.isEmpty() || waitsForStable()) {
                 return;
@@ -149,9 +151,15 @@ public final class Execution {
             schedule(next, batch.get());
             if (!isVoid) { // Another batch may be committed at a void position, and peers must not hear otherwise.
                 history.add(next, batch.get());
+                lastOrdered = next;
                 voidUpTo = window.endOf(next, batch.get().digest());
             }
         }
+    }
+
+    /** Whether a position is void. It must be the next one to be scheduled, or one that the service has just worked on. */
+    public boolean isVoid(SequenceNumber at) {
+        return at.isAfter(lastOrdered) && !at.isAfter(voidUpTo);
     }
 
     /** Whether the service is on its way to a checkpoint, beyond which it gets nothing yet. */

@@ -16,7 +16,8 @@ import dev.quorate.core.wire.Batches;
  * <p>A replica needs a checkpoint to {@linkplain OrderlyStop stop}, and a client to get a proof or a backup. Replicas also need one
  * if views keep changing: each view adds to memory and store, and only a stable checkpoint lets them drop that.
  *
- * <p>Budget: a checkpoint costs a snapshot, so the primary rests after each fill before it begins one for clients. All clients
+ * <p>Budget: a checkpoint costs a snapshot, so the primary rests before it begins a fill for clients. The rest begins when the last
+ * fill's checkpoint is stable: otherwise states that are slow to write would queue up, and requests behind them. All clients
  * together get at most {@value #POSITIONS_PER_TICK} null batches for each status interval of rest, or one marker for
  * {@value #TICKS_PER_MARKER} intervals.
  */
@@ -24,7 +25,7 @@ final class Filling {
     /** The rest lasts one status interval for this many positions between two checkpoints. */
     private static final int POSITIONS_PER_TICK = 22;
 
-    /** The longest rest after a marker, whose cost does not grow with the distance between checkpoints. */
+    /** The longest rest after a marker, whose cost hardly grows with the distance between checkpoints. */
     private static final int TICKS_PER_MARKER = 3;
 
     /** A fill begins when so many views were entered with the same stable checkpoint. */
@@ -71,7 +72,7 @@ final class Filling {
 
     /** Fills up to the checkpoint that covers {@code at}, at once. */
     void begin(SequenceNumber at) {
-        if (!covers(at)) {
+        if (at.isAfter(upTo)) {
             upTo = window.checkpointAtOrAbove(at);
             ticksToRest = restTicks;
         }
@@ -98,15 +99,18 @@ final class Filling {
         return upTo.isAfter(proposed);
     }
 
-    /** Whether a fill that has begun covers {@code at}. */
-    boolean covers(SequenceNumber at) {
-        return !at.isAfter(upTo);
+    /** Whether a fill has begun whose checkpoint is not stable yet. */
+    boolean isUnderWay() {
+        return upTo.isAfter(window.low());
     }
 
     /** A status interval has passed. */
     void onTick() {
-        ticksToRest = isAhead(upTo) ? restTicks : Math.max(0, ticksToRest - 1);
-        awaitedTicks = wanted().equals(awaited) ? awaitedTicks + 1 : 0;
+        ticksToRest = isUnderWay() ? restTicks : Math.max(0, ticksToRest - 1);
+        // A backup does not know all fills of the primary, so any checkpoint may be that of one.
+        boolean isLastStable =
+                !window.checkpointBelow(execution.scheduled().next()).isAfter(window.low());
+        awaitedTicks = isLastStable && wanted().equals(awaited) ? awaitedTicks + 1 : 0;
         awaited = wanted();
     }
 

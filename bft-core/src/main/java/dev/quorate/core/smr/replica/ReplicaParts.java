@@ -214,7 +214,9 @@ public final class ReplicaParts {
                 .filter(table -> !execution.isInstalling() && checkpoints.isDue(executed.sequenceNumber()))
                 .ifPresent(table -> checkpoints.begin(executed.sequenceNumber(), table));
         if (execution.executed().equals(executed.sequenceNumber())) {
-            synchronizer.onProgress();
+            if (!execution.isVoid(executed.sequenceNumber())) {
+                synchronizer.onProgress();
+            }
             watches.onExecuted(executed.sequenceNumber(), executed.changed());
         }
     }

@@ -135,10 +135,10 @@ public final class Synchronizer {
         earlier.term().ifPresent(running -> term.inherit(running, firstView.primary(quorums.n())));
     }
 
-    /** The replica has started in this epoch, for the first time or again. It asks for the replica whose term was interrupted. */
+    /** The replica has started in this epoch, for the first time or again. */
     public void onStarted() {
         follow();
-        if (term.isOwed() && permits(Mode.Permission.CHANGE_VIEWS)) {
+        if (term.isClaimed() && permits(Mode.Permission.CHANGE_VIEWS)) {
             ask(nextView(view));
         }
     }
@@ -166,7 +166,7 @@ public final class Synchronizer {
 
     /** Somebody is served badly. That needs no proof, because it counts only when the primary has had its term. */
     void complain(String reason) {
-        if (!term.protectsPrimary()) {
+        if (term.onComplaint()) {
             suspect(reported.isEmpty() ? reason : reported.iterator().next()); // One report is enough.
         }
     }

@@ -8,8 +8,8 @@ import dev.quorate.core.smr.Carryover;
  * for its first batch, so a timeout that is too short runs out, and doubles, before the term does.
  *
  * <p>Replicas have their terms in turn. A faulty replica can end an epoch by rejoining, and the next one begins under another
- * primary. So a renewal only <i>interrupts</i> the term: the epoch's first primary has none, and the replicas return to the one
- * whose term it is. The clock of the term keeps running.
+ * primary. So a renewal only <i>interrupts</i> the term: the epoch's first primary has none, and a complaint brings back the replica
+ * whose turn it is. Those of the last epoch count, too. The clock of the term keeps running.
  */
 final class Term {
     private static final int TIMEOUTS = 3;
@@ -19,6 +19,8 @@ final class Term {
     private ReplicaId holder;
     private long ticks;
     private boolean isInterrupted;
+    private boolean hasComplaints;
+    private boolean hadComplaints;
 
     Term(Patience patience, int n, ReplicaId first) {
         this.patience = patience;
@@ -27,7 +29,7 @@ final class Term {
     }
 
     Carryover.Term carryover() {
-        return new Carryover.Term(holder, ticks);
+        return new Carryover.Term(holder, ticks, hasComplaints);
     }
 
     /** Takes over the term that was running when the last epoch was renewed. */
@@ -35,6 +37,7 @@ final class Term {
         holder = running.holder();
         ticks = running.ticks() + 1; // An epoch may be too short for a tick.
         isInterrupted = true;
+        hadComplaints = running.hadComplaints();
         if (firstPrimary.equals(holder) || firstPrimary.equals(next())) {
             onPrimary(firstPrimary);
         }
@@ -54,13 +57,18 @@ final class Term {
         ticks++;
     }
 
-    /** Whether complaints about the present primary do not count yet. */
-    boolean protectsPrimary() {
-        return !isInterrupted && !isOver();
+    /** Somebody complains about the present primary. Returns whether that counts yet. */
+    boolean onComplaint() {
+        hasComplaints = true;
+        return isInterrupted || isOver();
     }
 
-    /** Whether another replica than the present primary has a term left. */
-    boolean isOwed() {
+    /** Whether an epoch begins with a reason to bring back the replica whose turn it is. */
+    boolean isClaimed() {
+        return hadComplaints && isOwed();
+    }
+
+    private boolean isOwed() {
         return isInterrupted && !isOver();
     }
 

@@ -13,6 +13,7 @@ import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -56,6 +57,23 @@ class ExecutionTest extends TestParts {
         schedule(batch(1));
         return TestImages.of(
                 completes(4, OK).of(Effect.TakeSnapshot.class).get(0).bookkeeping(), Bytes.EMPTY);
+    }
+
+    /** Void positions pass at once, however slow the cluster is. */
+    @Test
+    void aMarkerCountsAsOneBatchWhenTheViewTimeoutShrinks() {
+        use(4, SMALL.with(Limit.WINDOW, 128).with(Limit.CHECKPOINT_INTERVAL, 64));
+        parts.synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty()));
+
+        schedule(Batch.MARKER);
+        LongStream.rangeClosed(1, 64).forEach(this::completes);
+        assertThat(parts.synchronizer.timing().doublings()).isEqualTo(3);
+
+        for (long at = 65; at < 65 + 31; at++) {
+            schedule(Batches.nullBatch());
+            completes(at);
+        }
+        assertThat(parts.synchronizer.timing().doublings()).isEqualTo(2);
     }
 
     @Test

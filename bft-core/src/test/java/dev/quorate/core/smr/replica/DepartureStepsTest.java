@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** How replica 1 leaves an epoch that ends at 4. */
 class DepartureStepsTest extends TestParts {
-    private static final Optional<Carryover.Term> TERM = Optional.of(new Carryover.Term(id(2), 7));
+    private static final Optional<Carryover.Term> TERM = Optional.of(new Carryover.Term(id(2), 7, false));
 
     private final Bytes renewal =
             Renewal.of(keys.config()).with(id(2), ROOT.toBytes(), Bytes.EMPTY).encode();
@@ -81,7 +81,7 @@ class DepartureStepsTest extends TestParts {
                         true,
                         Map.of(),
                         new Carryover(
-                                new Carryover.Timing(2, 0, Optional.of(new Carryover.Term(id(2), 8))),
+                                new Carryover.Timing(2, 0, Optional.of(new Carryover.Term(id(2), 8, false))),
                                 learned.chunks())));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();

@@ -144,10 +144,15 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     /** The renewed epoch begins under replica 1, in view 1. */
-    private Step renewDuring(int holder, long ticks) {
+    private void renewDuring(int holder, long ticks) {
+        renewDuring(holder, ticks, false);
+    }
+
+    private Step renewDuring(int holder, long ticks, boolean hadComplaints) {
         use(keys.renewedAt(seq(4)), new CommonParts());
         synchronizer = parts.synchronizer;
-        synchronizer.inherit(new Carryover.Timing(0, 0, Optional.of(new Carryover.Term(id(holder), ticks))));
+        synchronizer.inherit(
+                new Carryover.Timing(0, 0, Optional.of(new Carryover.Term(id(holder), ticks, hadComplaints))));
         Step start = step(synchronizer::onStarted);
         synchronizer.enter(new View(1));
         return start;
@@ -170,9 +175,10 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 28, true", "3, 29, false", "1, 5, false"})
-    void afterARenewalItAsksAtOnceForTheReplicaThatHasATermLeft(int holder, long ticks, boolean asks) {
-        assertThat(wishes(renewDuring(holder, ticks))).isEqualTo(asks ? List.of(3L) : List.of());
+    @CsvSource({"3, 28, true, true", "3, 28, false, false", "3, 29, true, false", "1, 5, true, false"})
+    void afterAnEpochWithComplaintsItAsksAtOnceForTheReplicaThatHasATermLeft(
+            int holder, long ticks, boolean hadComplaints, boolean asks) {
+        assertThat(wishes(renewDuring(holder, ticks, hadComplaints))).isEqualTo(asks ? List.of(3L) : List.of());
     }
 
     @Test
@@ -339,7 +345,6 @@ class SynchronizerStepsTest extends TestParts {
         areIn(2, 2, 3);
         synchronizer.recall(id(0), new View(theirs));
         synchronizer.onStatus(id(3), View.ZERO);
-        synchronizer.recall(id(2), new View(theirs));
 
         assertThat(wishes(suspects())).as("a liar may be faster than replica 3").containsExactly(3L);
         assertThat(wishes(timerFires(2))).containsExactly(wish);

@@ -51,7 +51,6 @@ class SynchronizerTest {
         }
         cluster.run();
         assertThat(cluster.status(forgets).view()).isEqualTo(new View(5));
-        cluster.tick(3 * PATIENCE); // The first term ends.
         cluster.restartAmnesic(forgets);
         cluster.tick(40);
         assertThat(cluster.epoch(0).renewals()).isEqualTo(1);
