@@ -90,7 +90,7 @@ public final class SlowdownRuns {
                 switch (faults) {
                     case NONE -> 0;
                     case DRAWN -> plan.faultPhaseNanos();
-                    case STALLS -> TIMEOUTS_WITH_STALLS * timeoutMillis * MILLI;
+                    case STALLS -> MILLI * timeoutMillis * TIMEOUTS_WITH_STALLS;
                 };
         return new RunPlan(
                 plan.protocol(),

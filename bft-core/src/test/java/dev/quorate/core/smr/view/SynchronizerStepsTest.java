@@ -340,14 +340,13 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, 4", "100, 6"})
-    void afterATimeoutItAsksForTheViewInWhichAQuorumCanMeetButNoFurtherThanOneRound(long theirs, long wish) {
+    @CsvSource({"4, true, 4", "100, true, 6", "4, false, 3"})
+    void onlyAfterATimeoutItAsksForTheViewInWhichAQuorumCanMeet(long theirs, boolean timesOut, long wish) {
         areIn(2, 2, 3);
         synchronizer.recall(id(0), new View(theirs));
         synchronizer.onStatus(id(3), View.ZERO);
 
-        assertThat(wishes(suspects())).as("a liar may be faster than replica 3").containsExactly(3L);
-        assertThat(wishes(timerFires(2))).containsExactly(wish);
+        assertThat(wishes(timesOut ? timerFires(2) : suspects())).containsExactly(wish);
     }
 
     @Test
