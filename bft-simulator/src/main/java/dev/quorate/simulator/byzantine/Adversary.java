@@ -160,6 +160,11 @@ public final class Adversary implements Forger {
         return others;
     }
 
+    /** Addresses a message to each of the {@link #others}. */
+    List<Outgoing> toOthers(Verified<? extends Message> message) {
+        return others().stream().map(peer -> Outgoing.of(peer, message)).toList();
+    }
+
     /** Another batch at the place of a proposal. */
     Verified<PrePrepare> proposeInstead(PrePrepare proposal, Batch batch) {
         return sealer.seal(

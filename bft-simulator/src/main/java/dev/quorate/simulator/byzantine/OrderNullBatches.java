@@ -103,7 +103,6 @@ final class OrderNullBatches implements Behaviour {
     }
 
     private List<Outgoing> toAll(Message message) {
-        Verified<Message> sealed = owner.sealer().seal(message);
-        return owner.others().stream().map(peer -> Outgoing.of(peer, sealed)).toList();
+        return owner.toOthers(owner.sealer().seal(message));
     }
 }

@@ -47,7 +47,7 @@ final class PadStream implements Behaviour {
             if (fillsQuota && padding instanceof MinPrepare) {
                 fillsQuota = false;
                 // The vote has to arrive first: so many messages cannot wait behind a gap.
-                adversary.others().forEach(peer -> all.add(Outgoing.of(peer, sent)));
+                all.addAll(adversary.toOthers(sent));
                 fillQuota(padding, adversary, all);
             } else if (positionOf(sent.message()) % period == 0) {
                 all.add(Outgoing.of(adversary.random().pick(adversary.others()), seal(padding, adversary)));
@@ -78,7 +78,7 @@ final class PadStream implements Behaviour {
         long weight;
         do {
             Verified<Message> next = seal(padding, adversary);
-            adversary.others().forEach(peer -> all.add(Outgoing.of(peer, next)));
+            all.addAll(adversary.toOthers(next));
             weight = next.frame().length() + OVERHEAD_BYTES;
             room -= weight;
         } while (room > (spare + 1) * weight);

@@ -46,9 +46,7 @@ final class ReplayInBursts implements Behaviour {
         if (known.size() > KEPT) {
             known.remove(0);
         }
-        return burst.stream()
-                .flatMap(old -> adversary.others().stream().map(peer -> Outgoing.of(peer, old)))
-                .toList();
+        return burst.stream().flatMap(old -> adversary.toOthers(old).stream()).toList();
     }
 
     /** Votes for batches are so frequent that a burst after each would take most of a run's time. */

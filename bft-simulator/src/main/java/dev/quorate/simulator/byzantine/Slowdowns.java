@@ -110,7 +110,7 @@ public final class Slowdowns {
             return adversary.status().stream()
                     .flatMap(status -> questions(status, adversary).stream())
                     .map(question -> adversary.sealer().seal(question))
-                    .flatMap(question -> adversary.others().stream().map(peer -> Outgoing.of(peer, question)))
+                    .flatMap(question -> adversary.toOthers(question).stream())
                     .toList();
         }
 
