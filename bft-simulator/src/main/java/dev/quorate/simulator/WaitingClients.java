@@ -49,7 +49,7 @@ final class WaitingClients {
     /** A client allows another half retry for so many bytes in flight. */
     private static final long BYTES_PER_HALF_RETRY = 16 << 10;
 
-    /** Replicas allow for machines that take in only 640 bytes in a millisecond. */
+    /** With the default {@code clientRetryMillis}, replicas allow for other clients' turns at 640 bytes in a millisecond. */
     private static final long NANOS_PER_BYTE = 1_600;
 
     private final World world;

@@ -131,7 +131,7 @@ final class SlowdownRunsTest {
         "MINBFT, 2508, a replica that is behind supports a waiting client",
         "PBFT, 1049, so does one that has executed the request or lacks an earlier one",
         "MINBFT, 1, replayed CHECKPOINTs displace no new ones",
-        "MINBFT, 870, a HANDOVER holds no certificate that a STABLE may not",
+        "MINBFT, 870, a spoiled certificate in a HANDOVER does not become the stable one",
         "MINBFT, 111, a late UI does not silence its replica"
     })
     @Tag("long")

@@ -34,7 +34,8 @@ import java.util.stream.IntStream;
  * replica gets twice the time of the one before, beginning with twice that of the ordered request.
  *
  * <p>The end of a round through all replicas settles what one answer cannot. A refusal counts if {@code f+1} replicas give it. A
- * proof that lacks old handovers counts if {@code n-f} replicas have answered and none has more of them: a new member has none from before its time.
+ * proof that lacks old handovers counts if at most {@code f} replicas have yet to answer, and no answer has more handovers. A new
+ * member has none from before it joined.
  *
  * <p>Bound: {@code W_c} proofs, each with one earlier proof and one refusal of each replica.
  */

@@ -152,13 +152,15 @@ final class MinStatusHandler implements Retransmission.Progress {
         if (message.ui().place() <= streams.of(message.message().replica()).last()) {
             return; // Anybody can replay it.
         }
-        long more =
+        long ticks =
                 Math.min(Retransmission.idleTicks(parts), 2L * message.frame().length() / bytesPerTick);
-        busyTicks = Math.max(busyTicks, more);
+        busyTicks = Math.max(busyTicks, ticks);
     }
 
-    /** Large messages have just arrived, so the next ones {@linkplain InTransit may be on their way}. A gap shows a real loss. And a faulty replica
-     * may keep sending large ones, so the replica asks in every idle status interval anyway. */
+    /**
+     * Large messages have just arrived, so the next ones {@linkplain InTransit may be on their way}. A gap shows a real loss. A faulty
+     * replica could keep sending large messages, so this delays a fetch by one idle status interval at most.
+     */
     private boolean mayBeInTransit() {
         return busyTicks > 0 && ticksSinceAsked < Retransmission.idleTicks(parts);
     }

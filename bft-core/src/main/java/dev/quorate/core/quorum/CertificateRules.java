@@ -83,9 +83,9 @@ public final class CertificateRules {
     }
 
     /**
-     * Whether exactly a quorum vouches for the last state of an epoch, and for the configuration that follows. Streams that a faulty
-     * signer names do not matter: earlier releases follow such a HANDOVER, and then it may be the only one there is. So its
-     * certificate has to be checked again before another message carries it.
+     * Whether exactly a quorum vouches for the last state of an epoch, and for the configuration that follows. A HANDOVER is
+     * valid even if a faulty signer names streams: earlier releases follow it, and may have no other one to pass on. So check its
+     * certificate with {@link #proves(StableCertificate)} before another message carries it.
      */
     public boolean proves(Handover handover) {
         List<Signed<Checkpoint>> checkpoints = handover.certificate().checkpoints();

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Precedes each message that carries a certificate of a checkpoint with a spoiled copy. In that, its own CHECKPOINT is signed and
- * for the right state, but names a wrong number of streams. Only a HANDOVER may carry that, and nobody may pass it on in another message.
+ * for the right state, but names a wrong number of streams. Correct replicas accept such a certificate only in a HANDOVER, and must
+ * not pass it on in another message.
  *
  * <p>It sends no CHECKPOINT on its own, so that its certificates are often the first that others get.
  */

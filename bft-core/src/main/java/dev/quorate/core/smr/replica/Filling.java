@@ -107,7 +107,8 @@ final class Filling {
     /** A status interval has passed. */
     void onTick() {
         ticksToRest = isUnderWay() ? restTicks : Math.max(0, ticksToRest - 1);
-        // A backup does not know all fills of the primary, so any checkpoint may be that of one.
+        // A backup cannot tell which checkpoints the primary rests after, so it counts only once the last one is
+        // stable.
         boolean isLastStable =
                 !window.checkpointBelow(execution.scheduled().next()).isAfter(window.low());
         awaitedTicks = isLastStable && wanted().equals(awaited) ? awaitedTicks + 1 : 0;

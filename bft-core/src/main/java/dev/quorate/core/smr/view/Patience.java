@@ -10,9 +10,9 @@ import java.util.Set;
 /**
  * The view timeout: for how long a primary may be silent.
  *
- * <p>It doubles with each view in which it runs out, unless that view's primary is among the last {@code f} that have failed, or fewer
- * have. So faulty primaries alone never double it. It halves after {@value #BATCHES} batches if no silence among them lasted for more than a quarter of it.
- * So where everything is slow it grows until it fits, and then stays.
+ * <p>A primary <i>fails</i> if the timeout runs out in its view. The last {@code f} primaries that failed may all be faulty, so the
+ * timeout doubles only when yet another one fails. It halves after {@value #BATCHES} batches if no silence among them lasted for more
+ * than a quarter of it. So where everything is slow it grows until it fits, and then stays.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
  * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.

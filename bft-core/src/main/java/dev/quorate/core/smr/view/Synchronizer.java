@@ -176,9 +176,9 @@ public final class Synchronizer {
     }
 
     /**
-     * The lowest view from {@code atLeast} and from that of the replica whose term is next, and whose primary this replica has a
-     * connection to. At most {@code f} primaries are passed over for want of a connection, which is as many as may be dead. And
-     * others may lie about where they are, so it is at most {@code n} views from here.
+     * The view to ask for: that of the replica whose term is next, or {@code atLeast} if that is higher. Others may lie about their
+     * views, so this is limited to {@code n} views ahead. From there, up to {@code f} disconnected primaries are skipped, which is as
+     * many as may be dead.
      */
     private View nextView(View atLeast) {
         int n = quorums.n();
@@ -349,7 +349,10 @@ public final class Synchronizer {
         }
     }
 
-    /** Now all correct replicas have had time to come. Any earlier, a liar could complete the quorum in a view of its choice. */
+    /**
+     * The timeout has run out. Only then does a replica ask for the view in which a quorum can meet: until all correct replicas have
+     * arrived, a liar could choose that view.
+     */
     private void runOut(String reason) {
         patience.runOut();
         suspect(reason, peers.meetingPoint(view, quorums.certificate()).orElse(view));

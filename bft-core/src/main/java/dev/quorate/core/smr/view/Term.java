@@ -9,7 +9,8 @@ import dev.quorate.core.smr.Carryover;
  *
  * <p>Replicas have their terms in turn. A faulty replica can end an epoch by rejoining, and the next one begins under another
  * primary. So a renewal only <i>interrupts</i> the term: the epoch's first primary has none, and a complaint brings back the replica
- * whose turn it is. Those of the last epoch count, too. The clock of the term keeps running.
+ * whose turn it is. If the last epoch had complaints, that replica comes back at once. The term keeps running while it is
+ * interrupted.
  */
 final class Term {
     private static final int TIMEOUTS = 3;
@@ -63,7 +64,7 @@ final class Term {
         return isInterrupted || isOver();
     }
 
-    /** Whether an epoch begins with a reason to bring back the replica whose turn it is. */
+    /** Whether the last epoch had complaints, and the term that its renewal interrupted has time left. */
     boolean isClaimed() {
         return hadComplaints && isOwed();
     }
