@@ -49,8 +49,8 @@ final class WaitingClients {
     /** A client allows another half retry for so many bytes in flight. */
     private static final long BYTES_PER_HALF_RETRY = 16 << 10;
 
-    /** With the default {@code clientRetryMillis}, replicas allow for other clients' turns at 640 bytes in a millisecond. */
-    private static final long NANOS_PER_BYTE = 1_600;
+    /** Replicas allow one retry for so many bytes of other clients. */
+    private static final long BYTES_PER_RETRY = 320_000;
 
     private final World world;
     private final RunPlan plan;
@@ -163,7 +163,9 @@ final class WaitingClients {
         long inFlight = heaviestBytes * limits.get(Limit.REQUESTS_PER_SESSION);
         long halfRetries = 2 * RETRIES_TO_COMPLAIN + inFlight / BYTES_PER_HALF_RETRY;
         long complaint = halfRetries * limits.period(Limit.CLIENT_RETRY).toNanos() / 2;
-        long turns = config.clients().size() * inFlight * NANOS_PER_BYTE;
+        long turns = config.clients().size()
+                * inFlight
+                * (limits.period(Limit.CLIENT_RETRY).toNanos() / BYTES_PER_RETRY);
         long ticks = 2 * limits.period(Limit.STATUS_INTERVAL).toNanos();
         long links = HOPS * (plan.healed().minDelayNanos() + plan.healed().spreadNanos());
         double slowestClock = plan.clockRates().stream().reduce(1.0, Math::max);

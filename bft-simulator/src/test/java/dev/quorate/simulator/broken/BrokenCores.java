@@ -4,15 +4,14 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.client.ClientProtocol;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
-import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.minbft.MinBftReplica;
 import dev.quorate.core.minbft.MinBftRules;
@@ -27,7 +26,6 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
-import dev.quorate.core.wire.MessageRules;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.UiVerifier;
 import dev.quorate.simulator.node.CoreFactory;
@@ -138,10 +136,16 @@ public final class BrokenCores {
     }
 
     private static ReplicaProtocol ignoring(ReplicaProtocol right, Predicate<Event> ignored) {
+        return replacing(right, event -> Stream.of(event).filter(ignored.negate()));
+    }
+
+    private static ReplicaProtocol replacing(ReplicaProtocol right, Function<Event, Stream<Event>> instead) {
         return new ReplicaProtocol() {
             @Override
             public List<Effect> handle(Event event) {
-                return ignored.test(event) ? List.of() : right.handle(event);
+                return instead.apply(event)
+                        .flatMap(one -> right.handle(one).stream())
+                        .toList();
             }
 
             @Override
@@ -178,26 +182,26 @@ public final class BrokenCores {
         });
     }
 
-    /** Replicas of MinBFT that apply no rule to the certificate in a HANDOVER. */
+    /** Replicas that take the certificate in any HANDOVER for that of their stable checkpoint. */
     public static CoreFactory lenientWithHandovers() {
         return new CoreFactory() {
             @Override
             public ReplicaCore replica(
                     ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
                 ReplicaCore right = CoreFactory.super.replica(config, identity, service, usig);
-                MessageRules strict = new MinBftRules(config);
-                MessageValidator lenient = right.validator().withRules(new MessageRules() {
-                    @Override
-                    public Optional<RejectionReason> violation(Message message) {
-                        return message instanceof Handover ? Optional.empty() : strict.violation(message);
-                    }
-
-                    @Override
-                    public boolean orders(MessageType type) {
-                        return strict.orders(type);
-                    }
-                });
-                return new ReplicaCore(right.id(), lenient, right.protocol(), right.service(), right.sealer());
+                return with(
+                        right,
+                        replacing(
+                                right.protocol(),
+                                event -> event instanceof Event.Received received
+                                                && received.message().message() instanceof Handover handover
+                                                && received.message().envelope().membershipEpoch()
+                                                        == config.epoch().code()
+                                        ? Stream.of(
+                                                new Event.Received(right.sealer()
+                                                        .seal(new Stable(right.id(), handover.certificate()))),
+                                                event)
+                                        : Stream.of(event)));
             }
         };
     }
