@@ -92,7 +92,7 @@ public final class Scenario {
         world = new World(
                 new Seed(builder.seed),
                 members,
-                new NodeTiming(0, 0, 0, 0),
+                new NodeTiming(0, 0, builder.longestSnapshot.toNanos(), 0),
                 builder.cores,
                 SimService::new,
                 new Journal(KEPT_EVENTS));
@@ -394,6 +394,7 @@ public final class Scenario {
         private String signatures = SimulatedSignatures.NAME;
         private CoreFactory cores = CoreFactory.PRODUCTION;
         private final Map<Integer, UsigDurability> usigs = new TreeMap<>();
+        private Duration longestSnapshot = Duration.ZERO;
         private boolean starting = true;
 
         private Builder(Protocol protocol, int replicas) {
@@ -470,6 +471,12 @@ public final class Scenario {
         /** What becomes of the counter of one replica when it restarts. */
         public Builder usig(int replica, UsigDurability durability) {
             usigs.put(replica, durability);
+            return this;
+        }
+
+        /** Writing a snapshot takes up to this long; no time unless said. */
+        public Builder snapshotsTakeUpTo(Duration longest) {
+            longestSnapshot = longest;
             return this;
         }
 

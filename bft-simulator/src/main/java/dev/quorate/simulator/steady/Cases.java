@@ -38,6 +38,9 @@ final class Cases {
     private static final Workload COLD =
             Workload.of(1, 12).withCalls(Workload.Calls.WRITES, 128 << 10, 8).withMachines(true, 0);
 
+    private static final Case.Trial SLOW_SNAPSHOTS =
+            new Case.Trial(Workload.of(5, 30), rig -> rig.holdUpServicesAtCheckpoints(2 * Rig.SECOND));
+
     private static final Goal MOST = Goal.keeps(60);
 
     /** Clients complain of calls that take half of {@code clientRetryMillis}. */
@@ -60,7 +63,8 @@ final class Cases {
                 }),
                 new Case("healthy-16KiB-wan", BULK, Goal.NO_VIEW_CHANGE, Case.NONE),
                 new Case("healthy-slow-usigs", SLOW_USIGS, Goal.NO_VIEW_CHANGE, Case.NONE),
-                new Case("healthy-2s-calls", METRO, Goal.NO_VIEW_CHANGE, client(FaultyClient::makeSlowCalls)));
+                new Case("healthy-2s-calls", METRO, Goal.NO_VIEW_CHANGE, client(FaultyClient::makeSlowCalls)),
+                new Case("healthy-2s-snapshots", SLOW_SNAPSHOTS, SLOW_SNAPSHOTS, Goal.NO_VIEW_CHANGE));
     }
 
     private static List<Case> primaries() {
@@ -99,6 +103,8 @@ final class Cases {
                         new Case.Trial(LAN_BRIEFLY.withCalls(Workload.Calls.ORDERED_READS, 16, 8), hangs),
                         Goal.keeps(95)),
                 new Case("backup-keeps-asking", CAMPUS, MOST, rig -> rig.corrupt(1, new Slowdowns.KeepAsking())),
+                withSlowSnapshots(
+                        "backup-keeps-asking-2s-snapshots", rig -> rig.corrupt(1, new Slowdowns.KeepAsking())),
                 new Case("backup-rejoins", METRO, MOST, rig -> rig.corrupt(1, rig.behaviour(ByzantineKind.REJOINS))),
                 new Case("backup-rejoins-to-lead", METRO, MOST, deafAnd(ByzantineKind.REJOINS_TO_LEAD)));
     }
@@ -114,6 +120,7 @@ final class Cases {
                 new Case("client-complains", METRO, MOST, complainsOfAllBut(replica -> false)),
                 new Case("client-1MiB-wan", Workload.of(50, 6), MOST, client(FaultyClient::sendLargeRequests)),
                 new Case("client-checkpoints", CAMPUS, MOST, client(FaultyClient::askForCheckpoints)),
+                withSlowSnapshots("client-checkpoints-2s-snapshots", client(FaultyClient::askForCheckpoints)),
                 new Case("client-checkpoints-slow-usigs", SLOW_USIGS, MOST, client(FaultyClient::askForCheckpoints)));
     }
 
@@ -172,6 +179,14 @@ final class Cases {
                 new Case(
                         "overload-64-clients", new Case.Trial(COLD.withClients(64, 1), Case.NONE), two, Goal.keeps(75)),
                 new Case("proofs-slow-usigs", proofs.withMachines(false, 200), Goal.waitsAtMost(1_500), Case.NONE));
+    }
+
+    private static Case withSlowSnapshots(String name, Consumer<Rig> fault) {
+        return new Case(
+                name,
+                new Case.Trial(SLOW_SNAPSHOTS.workload(), SLOW_SNAPSHOTS.fault().andThen(fault)),
+                SLOW_SNAPSHOTS,
+                MOST);
     }
 
     private static Consumer<Rig> delays(Limit limit, double share) {

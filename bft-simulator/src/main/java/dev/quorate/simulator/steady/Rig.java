@@ -207,6 +207,18 @@ final class Rig {
                         .forEach(other -> world.network().disconnect(killed, other)));
     }
 
+    /** Each snapshot keeps a service from executing for so long. */
+    void holdUpServicesAtCheckpoints(long nanos) {
+        int interval = config().limits().get(Limit.CHECKPOINT_INTERVAL);
+        onNotice((replica, notice) -> {
+            if (notice instanceof Notice.BatchScheduled batch
+                    && batch.sequenceNumber().value() % interval == 0) {
+                replica.hangService();
+                after(nanos, replica::resumeService);
+            }
+        });
+    }
+
     void after(long nanos, Runnable step) {
         world.scheduler().after(nanos, step);
     }

@@ -68,7 +68,7 @@ public final class Execution {
     private final Rejoins rejoins;
     private final ProtocolState protocolState;
     private final RequestPool pool;
-    private final Consumer<Request> onScheduled;
+    private final Consumer<List<Request>> onScheduled;
     private final Replies replies;
     private final Effects effects;
     private final History history;
@@ -101,7 +101,7 @@ public final class Execution {
             Rejoins rejoins,
             ProtocolState protocolState,
             RequestPool pool,
-            Consumer<Request> onScheduled,
+            Consumer<List<Request>> onScheduled,
             Replies replies,
             Effects effects,
             Limits limits) {
@@ -189,7 +189,7 @@ public final class Execution {
     }
 
     private void schedule(SequenceNumber at, Batch batch) {
-        List<RequestId> requests = new ArrayList<>();
+        List<Request> fresh = new ArrayList<>();
         NavigableMap<Integer, Result> answered = new TreeMap<>();
         List<Operation> operations = new ArrayList<>();
         AgreedValues agreed = agree(batch.values());
@@ -199,13 +199,12 @@ public final class Execution {
             switch (sessions.schedule(id, at)) {
                 case EXECUTE -> {
                     if (!request.isForService()) {
-                        answered.put(requests.size(), answer(request, at));
+                        answered.put(fresh.size(), answer(request, at));
                     } else {
                         checkpointRequests.onOperation(at);
                         operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size()));
                     }
-                    requests.add(id);
-                    onScheduled.accept(request);
+                    fresh.add(request);
                     pool.settle(id, sessions.scheduled(id));
                     if (id.number() == 1) {
                         pool.dropEvicted(id.client(), sessions);
@@ -222,6 +221,8 @@ public final class Execution {
             }
         }
         scheduled = at;
+        onScheduled.accept(fresh);
+        List<RequestId> requests = fresh.stream().map(Request::id).toList();
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
         effects.add(new Effect.Execute(at, operations, epochEnd.migrationAt(at)));

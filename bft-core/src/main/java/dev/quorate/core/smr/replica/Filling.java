@@ -16,10 +16,10 @@ import dev.quorate.core.wire.Batches;
  * <p>A replica needs a checkpoint to {@linkplain OrderlyStop stop}, and a client to get a proof or a backup. Replicas also need one
  * if views keep changing: each view adds to memory and store, and only a stable checkpoint lets them drop that.
  *
- * <p>Budget: a checkpoint costs a snapshot, so the primary rests before it begins a fill for clients. The rest begins when the last
- * fill's checkpoint is stable: otherwise states that are slow to write would queue up, and requests behind them. All clients
- * together get at most {@value #POSITIONS_PER_TICK} null batches for each status interval of rest, or one marker for
- * {@value #TICKS_PER_MARKER} intervals.
+ * <p>Budget: a checkpoint costs a snapshot, so the primary rests before it begins a fill that others ask for. It waits until the last
+ * fill's checkpoint is stable: otherwise states that are slow to write would queue up, and requests behind them. If a snapshot has held
+ * up the service, requests then have it for twice as long. And all clients together get at most {@value #POSITIONS_PER_TICK}
+ * null batches for each status interval of rest, or one marker for {@value #TICKS_PER_MARKER} intervals.
  */
 final class Filling {
     /** The rest lasts one status interval for this many positions between two checkpoints. */
@@ -40,6 +40,11 @@ final class Filling {
     private SequenceNumber upTo = SequenceNumber.ZERO;
 
     private long ticksToRest;
+
+    /** The stable checkpoint at the last tick, and for how many more ticks the service belongs to requests after its snapshot. */
+    private SequenceNumber stable = SequenceNumber.ZERO;
+
+    private long ticksToCatchUp;
 
     /** The checkpoint that clients waited for at the last tick, and for how many ticks they have. */
     private SequenceNumber awaited = SequenceNumber.ZERO;
@@ -89,7 +94,7 @@ final class Filling {
 
     /** After every event: begins the fill that clients wait for, unless it is time to rest. */
     void beginIfWanted() {
-        if (ticksToRest == 0 && isAhead(wanted())) {
+        if (ticksToRest == 0 && ticksToCatchUp == 0 && isAhead(wanted())) {
             begin(wanted());
         }
     }
@@ -99,19 +104,20 @@ final class Filling {
         return upTo.isAfter(proposed);
     }
 
-    /** Whether a fill has begun whose checkpoint is not stable yet. */
-    boolean isUnderWay() {
-        return upTo.isAfter(window.low());
+    /** Whether the last fill's checkpoint is not stable yet, or the service has yet to catch up after a snapshot. */
+    boolean isBusy() {
+        return upTo.isAfter(stable) || ticksToCatchUp > 0;
     }
 
-    /** A status interval has passed. */
-    void onTick() {
-        ticksToRest = isUnderWay() ? restTicks : Math.max(0, ticksToRest - 1);
-        // A backup cannot tell which checkpoints the primary rests after, so it counts only once the last one is
-        // stable.
-        boolean isLastStable =
-                !window.checkpointBelow(execution.scheduled().next()).isAfter(window.low());
-        awaitedTicks = isLastStable && wanted().equals(awaited) ? awaitedTicks + 1 : 0;
+    /** A status interval has passed, and the service has recently taken {@code lagTicks} for a batch. */
+    void onTick(long lagTicks) {
+        ticksToCatchUp = window.low().equals(stable) ? Math.max(0, ticksToCatchUp - 1) : 2 * lagTicks;
+        stable = window.low();
+        ticksToRest = upTo.isAfter(stable) ? restTicks : Math.max(0, ticksToRest - 1);
+        // A backup cannot tell which checkpoints the primary rests after, so it allows for that after each.
+        boolean isLastOver = ticksToCatchUp == 0
+                && !window.checkpointBelow(execution.scheduled().next()).isAfter(stable);
+        awaitedTicks = isLastOver && wanted().equals(awaited) ? awaitedTicks + 1 : 0;
         awaited = wanted();
     }
 

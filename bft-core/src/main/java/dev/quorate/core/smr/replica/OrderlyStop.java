@@ -13,7 +13,7 @@ import dev.quorate.core.smr.execution.ReplayCheck;
  * to {@linkplain Filling fill} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
  * then {@link ReplayCheck} guards the replay.
  *
- * <p>Budget: a primary does this once in an idle status interval, and not during another fill, however often a faulty replica asks.
+ * <p>Budget: a primary does this once in an idle status interval, and not while it is busy with another fill, however often a faulty replica asks.
  */
 final class OrderlyStop {
     private final ReplicaParts parts;
@@ -70,7 +70,7 @@ final class OrderlyStop {
 
     void onRequest(ReqCheckpoint request) {
         SequenceNumber at = request.sequenceNumber();
-        if (!parts.isPrimary() || ticksToNextFill > 0 || !parts.window.contains(at) || parts.filling.isUnderWay()) {
+        if (!parts.isPrimary() || ticksToNextFill > 0 || !parts.window.contains(at) || parts.filling.isBusy()) {
             return;
         }
         // Never beyond the checkpoint after what is under way, whatever position a faulty replica names.

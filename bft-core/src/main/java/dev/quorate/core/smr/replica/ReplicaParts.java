@@ -35,6 +35,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** What every protocol is built of, put together for one replica. */
 public final class ReplicaParts {
@@ -199,8 +200,8 @@ public final class ReplicaParts {
         synchronizer.onStarted();
     }
 
-    private void onScheduled(Request request) {
-        judge.onScheduled(request);
+    private void onScheduled(List<Request> requests) {
+        judge.onScheduled(requests);
     }
 
     /** The service has executed a batch, or a part of one: answers the clients, and begins a checkpoint where one is due. */
@@ -256,7 +257,7 @@ public final class ReplicaParts {
         replies.onTick();
         watches.onTick();
         rejoins.onTick();
-        filling.onTick();
+        filling.onTick(judge.lagTicks());
         waits.onTick();
         forwarding.onTick(moves || isBusy());
     }

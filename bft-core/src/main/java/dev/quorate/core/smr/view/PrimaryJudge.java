@@ -8,6 +8,7 @@ import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Notice;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -22,6 +23,7 @@ import java.util.TreeSet;
  *
  * <p>From every wait, a replica deducts what no other primary would save: twice the {@linkplain ServiceLag lag of its own service},
  * since a call may wait for the batches before it and then for its own, and the {@linkplain FairRound turns of other clients}.
+ * The lag is no excuse for a primary that {@linkplain Padding forces snapshots}.
  */
 public final class PrimaryJudge {
     /** A client repeats its COMPLAINT once in a retry. So it stands for two. */
@@ -42,6 +44,7 @@ public final class PrimaryJudge {
     private final long intervalMillis;
     private final long standingTicks;
     private final ServiceLag lag;
+    private final Padding padding;
     private final FairRound round;
     private final RepeatedRequests repeated;
     /** The clients that have complained in this view: each is reported once. */
@@ -62,6 +65,7 @@ public final class PrimaryJudge {
         this.standingTicks = 1 + (long) RETRIES_TO_STAND * limits.get(Limit.CLIENT_RETRY) / intervalMillis;
         // A complaint tells of calls that ended up to a retry and a round trip ago.
         this.lag = new ServiceLag(2 * standingTicks);
+        this.padding = new Padding(limits);
         this.round = new FairRound(limits);
         this.repeated = new RepeatedRequests(limits.get(Limit.SESSIONS_PER_CLIENT));
     }
@@ -72,6 +76,12 @@ public final class PrimaryJudge {
         complaintExpires = 0;
         complainants.clear();
         repeated.startOver();
+        padding.startOver();
+    }
+
+    /** How long this replica's own service has recently taken for a batch, in status intervals. */
+    public long lagTicks() {
+        return lag.ticks();
     }
 
     /** A status interval has passed. */
@@ -92,9 +102,10 @@ public final class PrimaryJudge {
 
     // --- complaints
 
-    /** A request has been given to the service. */
-    public void onScheduled(Request request) {
-        round.onOrdered(request.client(), request.weight());
+    /** A position has been given to the service, with these new requests. */
+    public void onScheduled(List<Request> requests) {
+        requests.forEach(request -> round.onOrdered(request.client(), request.weight()));
+        padding.onScheduled(requests);
     }
 
     /** A request has waited in the pool for so many ticks. */
@@ -106,7 +117,7 @@ public final class PrimaryJudge {
 
     /** Something has waited for so many ticks. */
     public void onWaited(long ticks, String what) {
-        if (ticks >= synchronizer.termInTicks() + 2 * lag.ticks() && synchronizer.isActive()) {
+        if (ticks >= synchronizer.termInTicks() + ticksForService() && synchronizer.isActive()) {
             synchronizer.complain("it keeps " + what + " waiting");
         }
     }
@@ -125,7 +136,11 @@ public final class PrimaryJudge {
     }
 
     private long excusedTicks(long bytes) {
-        return 2 * lag.ticks() + round.ticks(bytes);
+        return ticksForService() + round.ticks(bytes);
+    }
+
+    private long ticksForService() {
+        return padding.isExcessive() ? 0 : 2 * lag.ticks();
     }
 
     private void accept(ClientId client) {

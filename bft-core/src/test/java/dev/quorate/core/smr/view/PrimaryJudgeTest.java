@@ -3,6 +3,8 @@ package dev.quorate.core.smr.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
@@ -10,6 +12,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +120,42 @@ class PrimaryJudgeTest extends TestParts {
         assertThat(asksAfterComplaint(2_001, 0)).isTrue();
     }
 
+    /** Between two checkpoints, so many positions hold one request each, and the others none. */
+    @ParameterizedTest
+    @CsvSource({
+        "2, 0, 0, OPERATION, true",
+        "3, 0, 0, OPERATION, false",
+        "99, 1, 0, OPERATION, false",
+        "99, 43, 0, OPERATION, true",
+        "99, 16, 530000, OPERATION, true",
+        "99, 1, 0, CHECKPOINT, true"
+    })
+    void theLagIsNoExcuseIfThePrimaryHasForcedTheSnapshots(
+            int checkpoints, int requests, int bytes, Request.Kind kind, boolean isExcused) {
+        Limits defaults = Limits.defaults();
+        Padding padding = new Padding(defaults);
+        Request request = new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[bytes]), kind);
+
+        repeat(checkpoints, () -> {
+            repeat(requests, () -> padding.onScheduled(List.of(request)));
+            repeat(defaults.get(Limit.CHECKPOINT_INTERVAL) - requests, () -> padding.onScheduled(List.of()));
+        });
+
+        assertThat(padding.isExcessive()).isNotEqualTo(isExcused);
+    }
+
+    @Test
+    void aNewPrimaryIsNotBlamedForThePaddingOfTheLast() {
+        asksWithin(TERM);
+        scheduled++;
+        repeat(11, () -> tick(false, 0));
+        repeat(1_000, () -> judge.onScheduled(List.of()));
+
+        judge.onEntered();
+
+        assertThat(asksAfterComplaint(2_000, 0)).isFalse();
+    }
+
     @Test
     void theTimeOfEightUisIsDeducted() {
         parts.synchronizer.allowForUis(25);
@@ -133,7 +172,7 @@ class PrimaryJudgeTest extends TestParts {
         asksWithin(TERM);
         for (int client = 0; client < clients; client++) {
             Request large = new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[64_000]));
-            repeat(requestsOfEach, () -> judge.onScheduled(large));
+            repeat(requestsOfEach, () -> judge.onScheduled(List.of(large)));
         }
 
         assertThat(asksAfterComplaint(excused, 64_000)).isFalse();
@@ -142,7 +181,7 @@ class PrimaryJudgeTest extends TestParts {
 
     @Test
     void theTurnsOfOtherClientsExpire() {
-        judge.onScheduled(new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[640_000])));
+        judge.onScheduled(List.of(new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[640_000]))));
         asksWithin(99);
         assertThat(asksAfterComplaint(1, 640_000)).isFalse();
 
