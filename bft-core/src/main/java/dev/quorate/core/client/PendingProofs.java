@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
  * replica gets twice the time of the one before, beginning with twice that of the ordered request.
  *
  * <p>The end of a round through all replicas settles what one answer cannot. A refusal counts if {@code f+1} replicas give it. A
- * proof that lacks old handovers counts if at most {@code f} replicas have yet to answer, and no answer has more handovers. A new
+ * proof that lacks old handovers counts if {@code n-f} replicas have answered, in any round, and no answer has more handovers. A new
  * member has none from before it joined.
  *
  * <p>Bound: {@code W_c} proofs, each with one earlier proof and one refusal of each replica.
@@ -56,6 +56,9 @@ final class PendingProofs {
 
         /** Those whose answer would be looked at, even if it is late. */
         private final Set<ReplicaId> unanswered = new TreeSet<>();
+
+        /** Those that have answered in this epoch. */
+        private final Set<ReplicaId> answered = new TreeSet<>();
 
         /** How long the last replica was waited for, in nanoseconds. */
         private long patience;
@@ -132,6 +135,7 @@ final class PendingProofs {
                 .toList();
         fetch.asked.clear();
         fetch.unanswered.clear();
+        fetch.answered.clear();
         fetch.refusals.clear();
         fetch.best = null;
         askNext(fetch, effects);
@@ -165,7 +169,7 @@ final class PendingProofs {
     private Optional<Result> settled(Fetch fetch) {
         Collection<Result> refusals = fetch.refusals.values();
         return Optional.ofNullable(fetch.best)
-                .filter(proof -> fetch.unanswered.size() <= config.f())
+                .filter(proof -> fetch.answered.size() >= config.n() - config.f())
                 .map(proof -> Result.ok(proof.encode()))
                 .or(() -> refusals.stream()
                         .filter(refusal -> Collections.frequency(refusals, refusal) > config.f())
@@ -175,6 +179,7 @@ final class PendingProofs {
     void receive(ProofReply reply, List<ClientEffect> effects) {
         for (Fetch fetch : fetching()) {
             if (fetch.message.id().equals(reply.fetch()) && fetch.unanswered.remove(reply.replica())) {
+                fetch.answered.add(reply.replica());
                 judge(fetch, reply, effects);
                 if (fetch.best != null && (fetch.wish.checker().isPresent() || fetch.best.oldestEpoch() == 0)) {
                     complete(fetch, Result.ok(fetch.best.encode()), effects);

@@ -249,6 +249,33 @@ class PendingProofsTest {
     }
 
     @Test
+    void aReplicaThatIsNotConnectedHasNotAnswered() {
+        beginAfterAChange(Optional.empty());
+        List.of(0, 2, 3).forEach(replica -> client.loses(replica).whatever());
+
+        assertThat(asked(answers(1, withoutHandovers()))).isEmpty();
+
+        assertThat(asked(client.regains(3).take())).containsExactly(3);
+        assertThat(answers(3, proof())).isEqualTo(completion(proof()));
+    }
+
+    /** Two replicas need longer than their turns in each round. */
+    @Test
+    void lateAnswersOfAnEarlierRoundCount() {
+        beginAfterAChange(Optional.empty());
+        List.of(1, 3).forEach(replica -> answers(replica, withoutHandovers()));
+        timerFires();
+        timerFires();
+        List.of(0, 2).forEach(replica -> answers(replica, withoutHandovers()));
+
+        assertThat(asked(timerFires())).containsExactly(1);
+        List.of(1, 3).forEach(replica -> answers(replica, withoutHandovers()));
+        timerFires();
+
+        assertThat(timerFires()).isEqualTo(completion(withoutHandovers()));
+    }
+
+    @Test
     void returnsNoProofThatTheNamedCheckerWouldRefuse() {
         beginAfterAChange(Optional.of(founding));
         List.of(1, 3, 0).forEach(replica -> answers(replica, withoutHandovers()));
