@@ -34,7 +34,7 @@ record RecordReader(Membership membership, MessageValidator validator) {
         Validation validation = validate(record);
         if (validation instanceof Validation.Accepted accepted) {
             return Optional.of(accepted.message());
-        } else if (validator.withRules(new EarlierHandovers()).validate(record, self())
+        } else if (validator.forOwnRecords(new EarlierHandovers()).validate(record, self())
                 instanceof Validation.Accepted earlier) {
             return Optional.of(earlier.message());
         }

@@ -77,6 +77,8 @@ public final class MessageValidator {
     private final int tagBytes;
     /** Whether what a quorum voted for is accepted without its clients' signatures: see {@link Authenticators}. */
     private final boolean quorumsVouch;
+    /** Whether each type of message has its own bound, besides that of a frame. */
+    private final boolean boundsEachType;
 
     /** Validates what replicas get in a cluster without USIGs: from each other, and from clients. */
     public MessageValidator(ClusterConfig config, MessageRules rules) {
@@ -133,6 +135,7 @@ public final class MessageValidator {
         this.begin = StableCertificate.ofBegin(config.epoch());
         this.tagBytes = Authenticators.areUsed(config) ? config.n() * SharedKey.TAG_BYTES : 0;
         this.quorumsVouch = config.protocol() == Protocol.PBFT;
+        this.boundsEachType = true;
     }
 
     private MessageValidator(MessageValidator original, MessageRules rules) {
@@ -147,10 +150,14 @@ public final class MessageValidator {
         this.begin = original.begin;
         this.tagBytes = original.tagBytes;
         this.quorumsVouch = original.quorumsVouch;
+        this.boundsEachType = false;
     }
 
-    /** A validator that verifies the same signatures, but applies other rules. */
-    public MessageValidator withRules(MessageRules others) {
+    /**
+     * A validator for a replica's own records, never for the network. It verifies the same signatures, but applies other rules, and
+     * allows each message the length of a frame.
+     */
+    public MessageValidator forOwnRecords(MessageRules others) {
         return new MessageValidator(this, others);
     }
 
@@ -400,7 +407,7 @@ public final class MessageValidator {
                     case COMMITTED -> sizes.committed();
                     default -> 0;
                 };
-        if (envelope.payload().length() > operation + MAX_SMALL_PAYLOAD_BYTES) {
+        if (boundsEachType && envelope.payload().length() > operation + MAX_SMALL_PAYLOAD_BYTES) {
             throw new RejectedException(
                     RejectionReason.OVERSIZE,
                     envelope.type() + " of " + envelope.payload().length() + " bytes");

@@ -13,6 +13,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.client.ClientRules;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Signed;
@@ -21,12 +22,17 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.proof.Evidence;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.UniqueIdentifier;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HandoverWithStreamsTest {
     private TestCluster keys;
     private LoopbackCluster cluster;
+    private List<StreamPosition> streams = List.of(StreamPosition.FIRST);
 
     /** Replicas of earlier releases follow it, and then have no other one for those who come later. */
     @ParameterizedTest
@@ -82,6 +89,36 @@ final class HandoverWithStreamsTest {
         restartAndAssertInNextEpoch();
     }
 
+    /** The faulty replica may name as many streams as there are replicas, each with the longest UI. */
+    @ParameterizedTest
+    @CsvSource({"PBFT, 4, false", "PBFT, 4, true", "MINBFT, 3, false"})
+    void itGoesOnHoweverLongTheStreamsAre(Protocol protocol, int n, boolean hasLeftItsView) {
+        UniqueIdentifier ui = new UniqueIdentifier(0, 1, Bytes.wrap(new byte[UniqueIdentifier.MAX_CERTIFICATE_BYTES]));
+        streams = Collections.nCopies(n, new StreamPosition(2, Optional.of(new StreamPosition.Left(new View(1), ui))));
+
+        aReplicaGoesOnFromAStoreInWhichAnEarlierReleaseHasKeptItsCertificate(protocol, n, hasLeftItsView);
+    }
+
+    /** Replica 2 is late, too, and replica 1 begins a view with it and the faulty one. */
+    @Test
+    void aPrimaryGoesOnFromAStoreInWhichItsNewViewQuotesTheCertificate() {
+        Verified<Stable> kept = stableOf(endEpoch(Protocol.PBFT, 4));
+        cluster.deliverUnchecked(1, kept);
+        cluster.lose((from, to, message) -> from == 1
+                && (message instanceof Stable || message instanceof ViewChange || message instanceof NewView));
+        for (int peer : List.of(2, 3)) {
+            ViewChange left = new ViewChange(
+                    new ReplicaId(peer),
+                    new View(1),
+                    StableCertificate.ofBegin(keys.config().epoch()),
+                    List.of());
+            cluster.deliver(1, keys.replicaSealer(peer).seal(left));
+        }
+        assertThat(cluster.notices(Notice.ViewEntered.class)).isNotEmpty();
+
+        restartAndAssertInNextEpoch();
+    }
+
     private void restartAndAssertInNextEpoch() {
         cluster.keepBusy(1, false);
         cluster.restart(1);
@@ -123,8 +160,7 @@ final class HandoverWithStreamsTest {
         cluster.deliver(0, itsKey.seal(new Rejoin(faulty, 1, 0, nonce, usig)));
         cluster.run();
         Checkpoint last = votes.get(0).message();
-        Checkpoint own =
-                new Checkpoint(faulty, last.sequenceNumber(), last.root(), List.of(StreamPosition.FIRST), last.next());
+        Checkpoint own = new Checkpoint(faulty, last.sequenceNumber(), last.root(), streams, last.next());
         votes.put(n - 1, itsKey.seal(own).signed());
         return itsKey.seal(new Handover(
                 faulty,
