@@ -1,6 +1,7 @@
 package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
@@ -188,6 +189,79 @@ final class CheckpointOnDemandTest {
         cluster.tick(30);
         assertThat(cluster.stable(1).value()).isEqualTo(16);
         assertExecutedInView(0, "a", "b", "c");
+    }
+
+    /** These services are busy for so many ticks with the batch that was ordered last. */
+    private void holdUp(int ticks, Runnable order, int... replicas) {
+        IntStream.of(replicas).forEach(replica -> cluster.keepBusy(replica, true));
+        order.run();
+        cluster.tick(ticks);
+        IntStream.of(replicas).forEach(replica -> cluster.keepBusy(replica, false));
+        IntStream.range(0, 8).forEach(position -> cluster.finishOne());
+    }
+
+    private int ticksUntilStable(long checkpoint) {
+        int ticks = 0;
+        for (; ticks < 200 && cluster.stable(1).value() < checkpoint; ticks++) {
+            cluster.tick(1);
+        }
+        return ticks;
+    }
+
+    /** The backups would take the rest for silence. */
+    @ParameterizedTest
+    @EnumSource
+    void aPrimaryDoesNotRestForALagThatOnlyItsOwnServiceHad(Protocol protocol) {
+        begin(protocol);
+        holdUp(15, () -> write("a"), 0);
+        writeAndAskForCheckpoint("b");
+
+        writeAndAskForCheckpoint("c");
+        cluster.tick(40);
+
+        assertThat(cluster.stable(1).value()).isEqualTo(16);
+        assertExecutedInView(0, "a", "b", "c");
+    }
+
+    /** Two of four services are slow, so the checkpoint is, too. The other two backups could replace the primary. */
+    @Test
+    void backupsWhoseServicesAreQuickAllowForTheRest() {
+        begin(Protocol.PBFT);
+        holdUp(15, () -> writeAndAskForCheckpoint("a"), 0, 3);
+
+        writeAndAskForCheckpoint("b");
+
+        assertThat(ticksUntilStable(16)).isBetween(28, 32);
+        assertExecutedInView(0, "a", "b");
+    }
+
+    @Test
+    void aSlowCallIsNoReasonToRest() {
+        begin(Protocol.PBFT);
+        holdUp(30, () -> write("a"), all);
+        writeAndAskForCheckpoint("b");
+
+        writeAndAskForCheckpoint("c");
+
+        assertThat(ticksUntilStable(16)).isOne();
+    }
+
+    /** Clients and replicas that stop wait for 100 ticks: for the last snapshot, the rest, and their own snapshot. */
+    @ParameterizedTest
+    @CsvSource({"10, 20, false", "20, 40, false", "30, 20, false", "45, 0, false", "20, 40, true", "45, 0, true"})
+    void theRestAfterASlowSnapshotLeavesTimeForTheNextOne(int snapshotTicks, int restTicks, boolean stops) {
+        begin(Protocol.PBFT);
+        holdUp(snapshotTicks, () -> writeAndAskForCheckpoint("a"), all);
+
+        if (stops) {
+            write("b");
+            cluster.prepareToStop(2);
+        } else {
+            writeAndAskForCheckpoint("b");
+        }
+
+        assertThat(ticksUntilStable(16)).isCloseTo(restTicks, within(2));
+        assertExecutedInView(0, "a", "b");
     }
 
     @ParameterizedTest

@@ -20,6 +20,9 @@ import dev.quorate.core.wire.Batches;
  * fill's checkpoint is stable: otherwise states that are slow to write would queue up, and requests behind them. If a snapshot has held
  * up the service, requests then have it for twice as long. And all clients together get at most {@value #POSITIONS_PER_TICK}
  * null batches for each status interval of rest, or one marker for {@value #TICKS_PER_MARKER} intervals.
+ *
+ * <p>Backups have to allow for the rest, but cannot know the lag of the primary's service. So the time that a checkpoint took to become
+ * stable, which all replicas see, bounds the rest after it.
  */
 final class Filling {
     /** The rest lasts one status interval for this many positions between two checkpoints. */
@@ -31,10 +34,14 @@ final class Filling {
     /** A fill begins when so many views were entered with the same stable checkpoint. */
     private static final int MOST_VIEWS = 3;
 
+    /** A client may wait for one checkpoint, the rest, and its own checkpoint. These may take so much of its timeout. */
+    private static final double SHARE_OF_TIMEOUT = 0.8;
+
     private final Batch filler;
     private final Window window;
     private final Execution execution;
     private final long restTicks;
+    private final long longestWaitTicks;
 
     /** The checkpoint up to which this replica fills if it is the primary. */
     private SequenceNumber upTo = SequenceNumber.ZERO;
@@ -45,6 +52,12 @@ final class Filling {
     private SequenceNumber stable = SequenceNumber.ZERO;
 
     private long ticksToCatchUp;
+
+    /** For how many more ticks it may belong to them at any primary. */
+    private long mostTicksToCatchUp;
+
+    /** For how many ticks the service has had a later checkpoint than the stable one. */
+    private long unstableTicks;
 
     /** The checkpoint that clients waited for at the last tick, and for how many ticks they have. */
     private SequenceNumber awaited = SequenceNumber.ZERO;
@@ -63,6 +76,9 @@ final class Filling {
                 config.versions().has(Versions.Feature.CHECKPOINTS_ON_DEMAND) ? Batch.MARKER : Batches.nullBatch();
         long ticks = 1L + (config.limits().get(Limit.CHECKPOINT_INTERVAL) - 1) / POSITIONS_PER_TICK;
         this.restTicks = filler.isMarker() ? Math.min(ticks, TICKS_PER_MARKER) : ticks;
+        this.longestWaitTicks = (long) (SHARE_OF_TIMEOUT
+                * config.limits().get(Limit.CLIENT_TIMEOUT)
+                / config.limits().get(Limit.STATUS_INTERVAL));
         if (filler.isMarker() && config.usig().isPresent() && config.epoch().renewals() > 0) {
             // A faulty replica can end each epoch at its first checkpoint. MinBFT needs an earlier one to move the
             // starts.
@@ -111,12 +127,21 @@ final class Filling {
 
     /** A status interval has passed, and the service has recently taken {@code lagTicks} for a batch. */
     void onTick(long lagTicks) {
-        ticksToCatchUp = window.low().equals(stable) ? Math.max(0, ticksToCatchUp - 1) : 2 * lagTicks;
+        if (window.low().equals(stable)) {
+            mostTicksToCatchUp = Math.max(0, mostTicksToCatchUp - 1);
+            ticksToCatchUp = Math.max(0, ticksToCatchUp - 1);
+        } else {
+            mostTicksToCatchUp = Math.max(0, Math.min(2 * unstableTicks, longestWaitTicks - 2 * unstableTicks));
+            ticksToCatchUp = Math.min(2 * lagTicks, mostTicksToCatchUp);
+            unstableTicks = 0;
+        }
         stable = window.low();
+        boolean isLastStable =
+                !window.checkpointBelow(execution.scheduled().next()).isAfter(stable);
+        unstableTicks += isLastStable ? 0 : 1;
         ticksToRest = upTo.isAfter(stable) ? restTicks : Math.max(0, ticksToRest - 1);
         // A backup cannot tell which checkpoints the primary rests after, so it allows for that after each.
-        boolean isLastOver = ticksToCatchUp == 0
-                && !window.checkpointBelow(execution.scheduled().next()).isAfter(stable);
+        boolean isLastOver = isLastStable && mostTicksToCatchUp == 0;
         awaitedTicks = isLastOver && wanted().equals(awaited) ? awaitedTicks + 1 : 0;
         awaited = wanted();
     }
