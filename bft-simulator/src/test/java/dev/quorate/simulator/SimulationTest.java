@@ -194,10 +194,15 @@ final class SimulationTest {
                     .requireHolds()
                     .coverage());
         }
+        // A stalled USIG is too rare for so few seeds.
+        all.add(Simulation.ofRegisters()
+                .protocol(Protocol.MINBFT)
+                .withSlowdowns()
+                .run(111)
+                .requireHolds()
+                .coverage());
         for (Fault.Kind kind : Fault.Kind.values()) {
-            if (kind != Fault.Kind.STALLED_USIG) { // Too rare for so few seeds: see SlowdownRunsTest.
-                assertThat(all.of("fault: " + kind.words())).as(kind.words()).isPositive();
-            }
+            assertThat(all.of("fault: " + kind.words())).as(kind.words()).isPositive();
         }
         for (ByzantineKind kind : ByzantineKind.values()) {
             if (!kind.isStrategy()) { // These are too rare for so few seeds: see StrategiesTest.

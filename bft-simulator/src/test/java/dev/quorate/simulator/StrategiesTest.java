@@ -73,10 +73,11 @@ final class StrategiesTest {
     @EnumSource
     @Tag("long")
     void aReplicaThatRejoinsEndsOneEpochAfterAnother(Protocol protocol) {
-        Coverage coverage =
-                run(on(protocol), ByzantineKind.REJOINS).requireHolds().coverage();
+        SimulationResult result = run(on(protocol), ByzantineKind.REJOINS).requireHolds();
 
-        assertThat(coverage.of("epoch ends")).isGreaterThan(15);
+        // Each replica counts each end. A replica that has rejoined must wait before it does so again.
+        assertThat(result.coverage().of("epoch ends"))
+                .isGreaterThan(2L * result.plan().replicas());
     }
 
     @ParameterizedTest

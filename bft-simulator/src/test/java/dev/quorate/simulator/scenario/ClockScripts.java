@@ -64,6 +64,7 @@ public final class ClockScripts {
         scenario.network(FAST);
         scenario.runUntil(scenario.client(0)::isIdle, LATER);
         finish(scenario, protocol);
+        scenario.runFor(Duration.ofSeconds(10)); // The last complaints about the storm are still under way.
         View settled = scenario.status(1).view();
         for (int i = 0; i < 20; i++) {
             ask(scenario, 10);
