@@ -1,5 +1,6 @@
 package dev.quorate.simulator.byzantine.grammar;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
@@ -145,9 +146,17 @@ final class PbftMessages {
                 : List.of(viewChanges(view.next()), viewChanges(new View(view.number() - 1)));
         List<Signed<ViewChange>> quorum =
                 certificates.from(votes, parts.quorums.certificate(), parts.replicas(), viewChanges(view), misses);
-        NewViewOutcome outcome =
-                NewViewOutcome.of(quorum.stream().map(Signed::message).toList());
+        NewViewOutcome outcome = NewViewOutcome.of(
+                quorum.stream().map(Signed::message).filter(this::isShort).toList());
         return new NewView(sender, view, quorum, proposalsOf(outcome, sender, view));
+    }
+
+    /** A VIEW-CHANGE that was made up may name any position, and the gap before that would take millions of proposals. */
+    private boolean isShort(ViewChange viewChange) {
+        long stable = viewChange.stable().sequenceNumber().value();
+        long longest = 4L * parts.config.limits().get(Limit.WINDOW);
+        return viewChange.prepared().stream()
+                .allMatch(prepared -> prepared.sequenceNumber().value() - stable <= longest);
     }
 
     private Ballot<ViewChange> viewChanges(View view) {
