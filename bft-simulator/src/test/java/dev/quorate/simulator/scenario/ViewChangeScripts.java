@@ -93,14 +93,14 @@ public final class ViewChangeScripts {
         assertThat(scenario.status(1).view()).isGreaterThan(third);
     }
 
-    /** V1: the first primary and its two successors are dead. */
+    /** V1: the first primary and its two successors are dead. Each costs a timeout, and not a whole term. */
     public static void v1DeadPrimaries(Protocol protocol, CoreFactory cores) {
         Scenario scenario =
                 Scripts.tolerating(3, protocol, cores).played(0, 1, 2).start();
         ScriptedClient client = scenario.client(0);
         client.invoke("add x 1");
 
-        scenario.runUntil(() -> client.results().size() == 1, LATER);
+        scenario.runUntil(() -> client.results().size() == 1, Duration.ofSeconds(6));
         assertThat(scenario.status(4).view()).isEqualTo(new View(3));
     }
 
