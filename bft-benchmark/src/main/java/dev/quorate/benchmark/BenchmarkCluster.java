@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Sealer;
@@ -41,12 +42,13 @@ final class BenchmarkCluster {
             admitted.add(new ClientInfo(new ClientId(i), scheme.publicKey(key)));
         }
         config = new ClusterConfig(
-                ClusterConfig.newClusterId(random),
-                Protocol.PBFT,
-                scheme.name(),
-                replicas,
-                admitted,
-                Limits.defaults());
+                        ClusterConfig.newClusterId(random),
+                        Protocol.PBFT,
+                        scheme.name(),
+                        replicas,
+                        admitted,
+                        Limits.defaults())
+                .withVersions(Versions.newest());
     }
 
     ClusterConfig config() {

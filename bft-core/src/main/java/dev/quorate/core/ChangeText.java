@@ -122,7 +122,7 @@ public final class ChangeText {
         if (before.level() != next.level()) {
             lines.add("the level is " + next.level() + " instead of " + before.level()
                     + ": releases that do not speak it cannot come back");
-            if (before.level() == 1) {
+            if (!before.has(Versions.Feature.NAMED_LEVEL)) {
                 lines.add("clients whose release is from before levels stop working");
             }
         }

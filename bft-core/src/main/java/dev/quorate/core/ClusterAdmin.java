@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * try (ClusterAdmin admin = ClusterAdmin.connect(cluster, client, administrators)) {
  *     ClusterChange change = ClusterChange.of(admin.cluster()).addReplica("10.0.0.5", 7000, key);
  *     ClusterConfig next = admin.change(change).get();
- *     Files.writeString(Path.of("cluster.yaml"), next.toYaml());
+ *     DurableWrite.FOLDER_FILE.replace(Path.of("cluster.yaml"), next.toYaml());
  * }
  * }</pre>
  *

@@ -263,18 +263,17 @@ public final class ClusterChange {
                         new ReplicaId(members.size()), one.host(), one.port(), one.key(), one.number()));
             }
         }
-        ClusterConfig next = new ClusterConfig(
-                inForce.clusterId(),
-                protocol,
-                inForce.signatureScheme(),
-                members,
-                List.copyOf(clients.values()),
-                limits,
-                fastReads,
-                protocol == Protocol.MINBFT ? Optional.of(usigs(members)) : Optional.empty(),
-                administrators,
-                Epoch.planned(inForce.epoch().number() + 1, 0),
-                versions);
+        ClusterConfig next = inForce.toBuilder()
+                .protocol(protocol)
+                .replicas(members)
+                .clients(List.copyOf(clients.values()))
+                .limits(limits)
+                .fastReads(fastReads)
+                .usig(protocol == Protocol.MINBFT ? Optional.of(usigs(members)) : Optional.empty())
+                .administrators(administrators)
+                .epoch(Epoch.planned(inForce.epoch().number() + 1, 0))
+                .versions(versions)
+                .build();
         requireSuccessor(inForce, next);
         require(!clients.isEmpty(), "at least one client has to stay: only clients can send the next change");
         members.forEach(replica -> requireFreeAddress(replica, next));

@@ -191,7 +191,7 @@ public record ClusterConfig(
         requireDistinctMembers(scheme, replicas, clients);
         if (!versions.has(Versions.Feature.BACKUPS) && clients.stream().anyMatch(ClientInfo::mayBackUp)) {
             throw new IllegalArgumentException(
-                    "a client's right to back up needs level 2: raise the level first. A program that copies a configuration must pass its versions to the constructor");
+                    "a client's right to back up needs level 2: raise the level first. A program that copies a configuration must keep its versions, as toBuilder() does");
         }
         if (usig.isPresent()) {
             requireFit(usig.get(), protocol, replicas.size());
@@ -324,70 +324,29 @@ public record ClusterConfig(
         return sizes().newView();
     }
 
+    /** Begins a copy that keeps whatever is not replaced. To change a running cluster, see {@link ClusterChange}. */
+    public Builder toBuilder() {
+        return new Builder(this);
+    }
+
     /** The same cluster with other limits: for a client with its own timeouts, or before the cluster first starts. */
     public ClusterConfig withLimits(Limits other) {
-        return other.equals(limits)
-                ? this
-                : new ClusterConfig(
-                        clusterId,
-                        protocol,
-                        signatureScheme,
-                        replicas,
-                        clients,
-                        other,
-                        fastReads,
-                        usig,
-                        administrators,
-                        epoch,
-                        versions);
+        return other.equals(limits) ? this : toBuilder().limits(other).build();
     }
 
     /** The same cluster with these administrators, for use before it first starts. Later, see {@link ClusterChange}. */
     public ClusterConfig withAdministrators(Administrators others) {
-        return new ClusterConfig(
-                clusterId,
-                protocol,
-                signatureScheme,
-                replicas,
-                clients,
-                limits,
-                fastReads,
-                usig,
-                others,
-                epoch,
-                versions);
+        return toBuilder().administrators(others).build();
     }
 
     /** The same cluster at these versions, for use before it first starts. Later, see {@link ClusterChange}. */
     public ClusterConfig withVersions(Versions others) {
-        return new ClusterConfig(
-                clusterId,
-                protocol,
-                signatureScheme,
-                replicas,
-                clients,
-                limits,
-                fastReads,
-                usig,
-                administrators,
-                epoch,
-                others);
+        return toBuilder().versions(others).build();
     }
 
     /** The same cluster with these trusted counters. */
     public ClusterConfig withUsigs(UsigConfig others) {
-        return new ClusterConfig(
-                clusterId,
-                protocol,
-                signatureScheme,
-                replicas,
-                clients,
-                limits,
-                fastReads,
-                Optional.of(others),
-                administrators,
-                epoch,
-                versions);
+        return toBuilder().usig(Optional.of(others)).build();
     }
 
     /**
@@ -401,21 +360,13 @@ public record ClusterConfig(
         ClusterConfig next = Renewal.decode(configuration)
                 .map(renewal -> renewal.next(this))
                 .orElseGet(() -> NextConfigurations.parse(configuration));
-        return new ClusterConfig(
-                next.clusterId,
-                next.protocol,
-                next.signatureScheme,
-                next.replicas,
-                next.clients,
-                next.limits,
-                next.fastReads,
-                next.usigsAfter(this),
-                next.administrators,
-                new Epoch(next.epoch.number(), next.epoch.renewals(), begin, state),
-                next.versions);
+        return next.toBuilder()
+                .usig(next.usigsAfter(this))
+                .epoch(new Epoch(next.epoch.number(), next.epoch.renewals(), begin, state))
+                .build();
     }
 
-    /** Of each replica that had a USIG before the newest one: it may have got that after a change was signed. */
+    /** Keeps each replica's newest USIG: it may have got that after a change was signed. */
     private Optional<UsigConfig> usigsAfter(ClusterConfig before) {
         if (usig.isEmpty() || !before.usig.map(UsigConfig::provider).equals(usig.map(UsigConfig::provider))) {
             return usig;
@@ -469,5 +420,100 @@ public record ClusterConfig(
     /** The configuration in YAML, with comments that explain it. */
     public String toYaml() {
         return ClusterConfigYaml.write(this);
+    }
+
+    /** Copies a configuration. Each method replaces the component of its name. Not thread-safe. */
+    public static final class Builder {
+        private Bytes clusterId;
+        private Protocol protocol;
+        private final String signatureScheme;
+        private List<ReplicaInfo> replicas;
+        private List<ClientInfo> clients;
+        private Limits limits;
+        private boolean fastReads;
+        private Optional<UsigConfig> usig;
+        private Administrators administrators;
+        private Epoch epoch;
+        private Versions versions;
+
+        private Builder(ClusterConfig original) {
+            clusterId = original.clusterId;
+            protocol = original.protocol;
+            signatureScheme = original.signatureScheme;
+            replicas = original.replicas;
+            clients = original.clients;
+            limits = original.limits;
+            fastReads = original.fastReads;
+            usig = original.usig;
+            administrators = original.administrators;
+            epoch = original.epoch;
+            versions = original.versions;
+        }
+
+        public Builder clusterId(Bytes value) {
+            clusterId = value;
+            return this;
+        }
+
+        public Builder protocol(Protocol value) {
+            protocol = value;
+            return this;
+        }
+
+        public Builder replicas(List<ReplicaInfo> value) {
+            replicas = value;
+            return this;
+        }
+
+        public Builder clients(List<ClientInfo> value) {
+            clients = value;
+            return this;
+        }
+
+        public Builder limits(Limits value) {
+            limits = value;
+            return this;
+        }
+
+        public Builder fastReads(boolean value) {
+            fastReads = value;
+            return this;
+        }
+
+        public Builder usig(Optional<UsigConfig> value) {
+            usig = value;
+            return this;
+        }
+
+        public Builder administrators(Administrators value) {
+            administrators = value;
+            return this;
+        }
+
+        public Builder epoch(Epoch value) {
+            epoch = value;
+            return this;
+        }
+
+        public Builder versions(Versions value) {
+            versions = value;
+            return this;
+        }
+
+        /** Throws {@link IllegalArgumentException} if the components do not fit together. */
+        public ClusterConfig build() {
+            return new ClusterConfig(
+                    clusterId,
+                    protocol,
+                    signatureScheme,
+                    replicas,
+                    clients,
+                    limits,
+                    fastReads,
+                    usig,
+                    administrators,
+                    epoch,
+                    versions);
+        }
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.storage.FileStore;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
@@ -103,7 +104,7 @@ public record ClusterFolder(Path path) {
         while (made.size() < keys) {
             made.add(newKey(newAdministratorKey(), config.signatureScheme()));
         }
-        Files.writeString(
+        DurableWrite.FOLDER_FILE.replace(
                 configFile(),
                 config.withAdministrators(new Administrators(threshold, made)).toYaml());
     }
@@ -118,19 +119,9 @@ public record ClusterFolder(Path path) {
                 .map(client -> new ClientInfo(
                         client.id(), client.key(), client.id().value() == 0 && Founding.hasBackups(versions)))
                 .toList();
-        ClusterConfig next = new ClusterConfig(
-                config.clusterId(),
-                config.protocol(),
-                config.signatureScheme(),
-                config.replicas(),
-                clients,
-                config.limits(),
-                config.fastReads(),
-                config.usig(),
-                config.administrators(),
-                config.epoch(),
-                versions);
-        Files.writeString(configFile(), next.toYaml());
+        ClusterConfig next =
+                config.toBuilder().clients(clients).versions(versions).build();
+        DurableWrite.FOLDER_FILE.replace(configFile(), next.toYaml());
     }
 
     /** The first file for an administrator's key that is not there yet. */
@@ -166,8 +157,8 @@ public record ClusterFolder(Path path) {
         }
         Files.createDirectories(path); // Not before it is known that the addresses make sense.
         for (int id = 0; id < keys.size(); id++) {
-            KeyFiles.write(folder.replicaKey(id), keys.get(id));
-            Files.writeString(folder.firstStart(id), FIRST_START);
+            KeyFiles.writeForFolder(folder.replicaKey(id), keys.get(id));
+            folder.neverStarted(id);
         }
         List<ClientInfo> admitted = new ArrayList<>();
         for (int id = 0; id < clients; id++) {
@@ -184,7 +175,7 @@ public record ClusterFolder(Path path) {
                 choices.protocol() == Protocol.MINBFT
                         ? Optional.of(folder.newUsigs(choices, replicas.size()))
                         : Optional.empty());
-        Files.writeString(folder.configFile(), config.toYaml());
+        DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
         return folder;
     }
 
@@ -377,7 +368,7 @@ public record ClusterFolder(Path path) {
 
     /** Writes the configuration in force, and activates the keys it lists. An older configuration changes nothing. */
     public void keep(ClusterConfig inForce) throws IOException {
-        FolderFiles.write(this, inForce, "new");
+        FolderFiles.write(this, inForce);
         for (ReplicaInfo replica : inForce.replicas()) {
             FolderFiles.use(replicaKey(replica.number()), replica.key());
         }
@@ -399,8 +390,7 @@ public record ClusterFolder(Path path) {
     public static PublicKey newKey(Path file, String signatures) throws IOException {
         SignatureScheme scheme = SignatureScheme.named(signatures);
         PrivateKey key = scheme.generate(new SecureRandom());
-        KeyFiles.write(file, key);
-        PrivateFiles.giveToFolderOwner(file);
+        KeyFiles.writeForFolder(file, key);
         return publicKey(scheme, key);
     }
 
@@ -415,7 +405,7 @@ public record ClusterFolder(Path path) {
 
     /** Marks a replica that is about to be added as never started. */
     public void neverStarted(int id) throws IOException {
-        PrivateFiles.giveToFolderOwner(Files.writeString(firstStart(id), FIRST_START));
+        DurableWrite.FOLDER_FILE.replace(firstStart(id), FIRST_START);
     }
 
     /** The keys in this folder that may sign changes of a configuration. */

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +34,7 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         Optional<ClientInfo> client = inForce.clientNumbered(id);
         try {
             if (client.isPresent()) {
-                write(folder, inForce, UUID.randomUUID().toString());
+                write(folder, inForce);
                 use(file, client.get().key());
             }
         } catch (IOException e) {
@@ -58,7 +58,7 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
     @Override
     public void keep(ClusterConfig inForce) {
         try {
-            write(folder, inForce, String.valueOf(replica));
+            write(folder, inForce);
             if (inForce.replicaNumbered(replica).isPresent()) {
                 use(
                         folder.replicaKey(replica),
@@ -88,12 +88,8 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         }
     }
 
-    /**
-     * Replaces an older configuration.
-     *
-     * @param writer tells those apart that do it at the same time
-     */
-    static void write(ClusterFolder folder, ClusterConfig inForce, String writer) throws IOException {
+    /** Replaces an older configuration. */
+    static void write(ClusterFolder folder, ClusterConfig inForce) throws IOException {
         if (inForce.versions().isOfLaterRelease()) {
             return; // The file would lack the keys that this release does not know.
         }
@@ -103,13 +99,7 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         if (!isThere
                 && Epoch.isBefore(
                         folder.config().epoch().code(), inForce.epoch().code())) {
-            Path written = folder.path().resolve("cluster.yaml." + writer);
-            try {
-                PrivateFiles.giveToFolderOwner(Files.writeString(written, yaml));
-                Files.move(written, folder.configFile(), StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(written);
-            }
+            DurableWrite.FOLDER_FILE.replace(folder.configFile(), yaml);
         }
     }
 
@@ -124,6 +114,7 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         }
         try {
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            PrivateFiles.syncDirectory(file.toAbsolutePath().getParent());
         } catch (NoSuchFileException e) {
             // Another process was faster.
         }

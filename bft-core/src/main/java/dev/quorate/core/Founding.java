@@ -4,6 +4,7 @@ import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
@@ -111,8 +112,7 @@ public final class Founding {
             throw new ConfigException(folder + " holds a cluster already; nothing has been changed");
         }
         Files.createDirectories(folder);
-        PrivateFiles.sync(Files.writeString(file, config.toYaml()));
-        PrivateFiles.giveToFolderOwner(file);
+        DurableWrite.FOLDER_FILE.replace(file, config.toYaml());
         return Fingerprint.of(config, folder);
     }
 

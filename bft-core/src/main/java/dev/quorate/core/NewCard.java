@@ -176,9 +176,7 @@ public final class NewCard {
         SignedCard signed = new SignedCard(card, Map.of());
         for (Map.Entry<Role, PrivateKey> secret : secrets.entrySet()) {
             Path file = party.unnumberedKey(secret.getKey());
-            KeyFiles.write(file, secret.getValue());
-            PrivateFiles.sync(file);
-            PrivateFiles.giveToFolderOwner(file);
+            KeyFiles.writeForFolder(file, secret.getValue());
             byte[] signature =
                     scheme.signer(secret.getValue()).sign(card.bytesToSign().toArray());
             signed = signed.with(secret.getKey(), Bytes.wrap(signature));

@@ -1,10 +1,9 @@
 package dev.quorate.core;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.TextFiles;
@@ -65,10 +64,9 @@ public record Party(Path path) {
     /** Writes the card twice, because files that other parties send may replace the one that is named after the party. */
     void write(SignedCard signed) throws IOException {
         String text = CardText.write(signed);
-        PrivateFiles.replace(ownCard(), text.getBytes(UTF_8));
-        PrivateFiles.giveToFolderOwner(ownCard());
+        DurableWrite.FOLDER_SECRET.replace(ownCard(), text);
         if (signed.isComplete()) {
-            PrivateFiles.giveToFolderOwner(Files.writeString(cardFile(), text));
+            DurableWrite.FOLDER_FILE.replace(cardFile(), text);
         }
     }
 
@@ -100,8 +98,7 @@ public record Party(Path path) {
         requireFingerprint(config, agreed);
         if (isWaiting()) {
             install(folder, numbers(config));
-            PrivateFiles.replace(receipt(), (String.join("\n", receipt) + "\n").getBytes(UTF_8));
-            PrivateFiles.giveToFolderOwner(receipt());
+            DurableWrite.FOLDER_SECRET.replace(receipt(), String.join("\n", receipt) + "\n");
         }
         return folder;
     }

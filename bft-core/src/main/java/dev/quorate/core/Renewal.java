@@ -123,17 +123,9 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
 
     /** The next configuration. */
     ClusterConfig next(ClusterConfig inForce) {
-        return new ClusterConfig(
-                inForce.clusterId(),
-                inForce.protocol(),
-                inForce.signatureScheme(),
-                inForce.replicas(),
-                inForce.clients(),
-                inForce.limits(),
-                inForce.fastReads(),
-                inForce.usig().map(before -> new UsigConfig(before.provider(), before.settings(), usigs)),
-                inForce.administrators(),
-                Epoch.planned(inForce.epoch().number(), renewals),
-                inForce.versions());
+        return inForce.toBuilder()
+                .usig(inForce.usig().map(before -> new UsigConfig(before.provider(), before.settings(), usigs)))
+                .epoch(Epoch.planned(inForce.epoch().number(), renewals))
+                .build();
     }
 }

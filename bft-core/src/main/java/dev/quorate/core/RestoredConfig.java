@@ -76,20 +76,17 @@ final class RestoredConfig {
             Epoch first) {
         boolean hasRights = old.versions().has(Versions.Feature.BACKUPS);
         try {
-            return new ClusterConfig(
-                    clusterId,
-                    members.protocol(),
-                    members.signatureScheme(),
-                    members.replicas(),
-                    clients.stream()
+            return members.toBuilder()
+                    .clusterId(clusterId)
+                    .clients(clients.stream()
                             .map(client -> hasRights ? client : new ClientInfo(client.id(), client.key()))
-                            .toList(),
-                    old.limits(),
-                    old.fastReads(),
-                    usigs,
-                    members.administrators(),
-                    first,
-                    old.versions());
+                            .toList())
+                    .limits(old.limits())
+                    .fastReads(old.fastReads())
+                    .usig(usigs)
+                    .epoch(first)
+                    .versions(old.versions())
+                    .build();
         } catch (IllegalArgumentException e) {
             throw new ConfigException("the new members do not fit the old cluster: " + e.getMessage(), e);
         }

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
@@ -109,20 +110,14 @@ final class RestoredFolder {
         for (int number = 0; number < administrators.size(); number++) {
             copy(administrators.get(number), folder.administratorKey(number));
         }
-        Path written = folder.path().resolve("cluster.yaml.partial");
-        PrivateFiles.sync(Files.writeString(written, config.toYaml()));
-        PrivateFiles.giveToFolderOwner(written);
-        Files.move(written, folder.configFile());
-        PrivateFiles.syncDirectory(folder.path());
+        DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
     }
 
     /** Returns whether the old folder has that key. */
     private boolean copy(PublicKey key, Path file) throws IOException {
         boolean isOwn = oldKeys.containsKey(key);
         if (isOwn && !PrivateFiles.exists(file)) {
-            KeyFiles.write(file, oldKeys.get(key));
-            PrivateFiles.sync(file);
-            PrivateFiles.giveToFolderOwner(file);
+            KeyFiles.writeForFolder(file, oldKeys.get(key));
         }
         return isOwn;
     }

@@ -16,6 +16,8 @@ public record Versions(int level, int service) {
 
     /** What a level adds. Later releases add constants. */
     public enum Feature {
+        /** Level 2: the configuration names its level, which releases from before levels cannot read. */
+        NAMED_LEVEL(2),
         /** Level 2: the service has a version, which a change can raise. */
         SERVICE_VERSIONS(2),
         /** Level 2: a client can take a backup of a running cluster. */

@@ -69,12 +69,12 @@ class ClusterFolderTest {
         ClusterConfig changed = first.followedBy(change, new SequenceNumber(64), Digest.sha256());
 
         for (ClusterConfig next : List.of(renewed, changed)) {
-            FolderFiles.write(folder, next, "a-test");
+            FolderFiles.write(folder, next);
             assertThat(folder.config()).isEqualTo(next);
-            FolderFiles.write(folder, first, "a-test");
+            FolderFiles.write(folder, first);
             assertThat(folder.config()).isEqualTo(next);
         }
-        FolderFiles.write(folder, renewed, "a-test");
+        FolderFiles.write(folder, renewed);
         assertThat(folder.config()).isEqualTo(changed);
     }
 }

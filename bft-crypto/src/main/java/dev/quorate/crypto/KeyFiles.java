@@ -6,7 +6,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -35,11 +34,14 @@ public final class KeyFiles {
 
     private KeyFiles() {}
 
-    /** Writes a new file that only its owner may read; throws if there is one already. */
+    /** Durably writes a new file that only its owner may read; throws if there is one already. */
     public static void write(Path file, PrivateKey key) throws IOException {
-        byte[] pem = toPem(key).getBytes(StandardCharsets.US_ASCII);
-        Files.createFile(file, PrivateFiles.ownerOnly(file, "rw-------"));
-        Files.write(file, pem, StandardOpenOption.WRITE);
+        DurableWrite.OWN_SECRET.create(file, toPem(key).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** The same for a key that the folder's owner has to read, also if root writes it. */
+    public static void writeForFolder(Path file, PrivateKey key) throws IOException {
+        DurableWrite.FOLDER_SECRET.create(file, toPem(key).getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Reads a private key; throws {@link InvalidKeyException} naming the file if it holds none that is usable. */

@@ -3,14 +3,12 @@ package dev.quorate.crypto;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
@@ -42,21 +40,10 @@ public final class PrivateFiles {
      * Replaces the content of {@code file} atomically: after a crash it has either the old content or {@code bytes}.
      */
     public static void replace(Path file, byte[] bytes) throws IOException {
-        Path aside = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(aside);
-        Files.createFile(aside, ownerOnly(file, "rw-------"));
-        try (FileChannel channel = FileChannel.open(aside, StandardOpenOption.WRITE)) {
-            ByteBuffer from = ByteBuffer.wrap(bytes);
-            while (from.hasRemaining()) {
-                channel.write(from);
-            }
-            channel.force(true);
-        }
-        Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncDirectory(file.toAbsolutePath().getParent());
+        DurableWrite.OWN_SECRET.replace(file, bytes);
     }
 
-    /** Syncs a file that was written without {@link #replace}, and its directory entry. */
+    /** Syncs a file that was written without {@link DurableWrite}, and its directory entry. */
     public static void sync(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);

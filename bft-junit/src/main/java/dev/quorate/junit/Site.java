@@ -3,6 +3,7 @@ package dev.quorate.junit;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.crypto.DurableWrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ final class Site {
                 .limit(plan.replicas())
                 .toList();
         ClusterFolder.create(folder.path(), plan.choices(), addresses, plan.clients());
-        Files.writeString(
+        DurableWrite.FOLDER_FILE.replace(
                 folder.configFile(),
                 folder.config().withVersions(plan.versions()).toYaml());
         if (plan.administrators() > 0) {
@@ -54,19 +55,8 @@ final class Site {
         List<ReplicaInfo> moved = old.replicas().stream()
                 .map(replica -> new ReplicaInfo(replica.id(), Ports.HOST, nextPort(), replica.key(), replica.number()))
                 .toList();
-        ClusterConfig config = new ClusterConfig(
-                old.clusterId(),
-                old.protocol(),
-                old.signatureScheme(),
-                moved,
-                old.clients(),
-                old.limits(),
-                old.fastReads(),
-                old.usig(),
-                old.administrators(),
-                old.epoch(),
-                old.versions());
-        Files.writeString(folder.configFile(), config.toYaml());
+        ClusterConfig config = old.toBuilder().replicas(moved).build();
+        DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
         return this;
     }
 

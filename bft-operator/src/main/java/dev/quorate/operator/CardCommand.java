@@ -7,7 +7,7 @@ import dev.quorate.core.NewCard;
 import dev.quorate.core.Party;
 import dev.quorate.core.Protocol;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
@@ -195,8 +195,7 @@ public final class CardCommand implements Callable<Integer> {
     }
 
     private void askForSignature(PrintWriter out, Card card) throws IOException {
-        PrivateFiles.giveToFolderOwner(
-                Files.write(bytesToSign(), card.bytesToSign().toArray()));
+        DurableWrite.FOLDER_FILE.replace(bytesToSign(), card.bytesToSign().toArray());
         out.printf("The card is not complete until the administrator's key has signed it. With OpenSSL:%n");
         out.printf("  openssl pkeyutl -sign -rawin -inkey KEY -in %s -out SIGNATURE%n", Text.quote(bytesToSign()));
         out.printf(

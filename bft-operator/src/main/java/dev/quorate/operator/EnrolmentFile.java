@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
@@ -53,8 +53,7 @@ enum EnrolmentFile {
         for (int from = 0; from < body.length(); from += LINE) {
             text.append(body, from, Math.min(from + LINE, body.length())).append('\n');
         }
-        PrivateFiles.replace(file, (text + marker("END") + "\n").getBytes(UTF_8));
-        PrivateFiles.giveToFolderOwner(file);
+        DurableWrite.FOLDER_SECRET.replace(file, text + marker("END") + "\n");
     }
 
     boolean isKindOf(Path file) throws IOException {

@@ -3,6 +3,7 @@ package dev.quorate.operator;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
@@ -105,7 +106,8 @@ final class NewUsigs {
         }
         UsigIdentity made = renew(choice.find(), new UsigContext(directory, choice.settings()), epoch);
         Files.createDirectories(directory);
-        Files.write(file, List.of(String.valueOf(epoch), kind, made.encode().toHex()));
+        DurableWrite.FOLDER_FILE.replace(
+                file, epoch + "\n" + kind + "\n" + made.encode().toHex() + "\n");
         PrivateFiles.giveToFolderOwner(directory);
         return made;
     }

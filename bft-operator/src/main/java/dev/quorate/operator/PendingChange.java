@@ -66,7 +66,6 @@ record PendingChange(
         }
         PublicKey key = ClusterFolder.newKey(file, inForce.signatureScheme());
         made.add(file);
-        PrivateFiles.sync(file); // The cluster is about to depend on it.
         return key;
     }
 

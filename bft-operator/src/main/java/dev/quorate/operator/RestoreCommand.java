@@ -10,6 +10,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
@@ -190,7 +191,7 @@ public final class RestoreCommand implements Callable<Integer> {
             if (!present.getOrDefault(file.getKey(), file.getValue()).equals(file.getValue())) {
                 throw CliException.mistake(target + " differs from the old cluster's file: delete it");
             } else if (file.getKey().toLowerCase(Locale.ROOT).endsWith(SETTINGS) && !PrivateFiles.exists(target)) {
-                PrivateFiles.sync(Files.write(target, file.getValue().toArray()));
+                DurableWrite.FOLDER_FILE.replace(target, file.getValue().toArray());
             }
         }
     }

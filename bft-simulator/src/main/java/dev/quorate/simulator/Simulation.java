@@ -1,7 +1,6 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Protocol;
@@ -288,7 +287,12 @@ public final class Simulation {
                 plan.limits(),
                 plan.fastReads());
         Members members = new Members(
-                withClients(all.config(), atFirst).withVersions(firstVersions(seed)), all.replicas(), all.clients());
+                all.config().toBuilder()
+                        .clients(all.config().clients().subList(0, atFirst))
+                        .versions(firstVersions(seed))
+                        .build(),
+                all.replicas(),
+                all.clients());
         return new World(
                 seed,
                 members,
@@ -311,19 +315,6 @@ public final class Simulation {
         }
         Randomness random = seed.stream("swarm: level");
         return random.chance(0.5) ? newest : new Versions(random.between(1, newest.level() - 1), 0);
-    }
-
-    /** The configuration with so many of its clients. */
-    private static ClusterConfig withClients(ClusterConfig config, int clients) {
-        return new ClusterConfig(
-                config.clusterId(),
-                config.protocol(),
-                config.signatureScheme(),
-                config.replicas(),
-                config.clients().subList(0, clients),
-                config.limits(),
-                config.fastReads(),
-                config.usig());
     }
 
     private List<Checker> checkers(World world, RunPlan plan) {

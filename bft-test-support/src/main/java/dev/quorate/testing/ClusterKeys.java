@@ -87,13 +87,8 @@ public final class ClusterKeys {
 
     /** The same members and keys under another cluster id. */
     public ClusterKeys withOtherClusterId() {
-        ClusterConfig other = new ClusterConfig(
-                ClusterConfig.newClusterId(RANDOM),
-                config.protocol(),
-                config.signatureScheme(),
-                config.replicas(),
-                config.clients(),
-                config.limits());
+        ClusterConfig other =
+                config.toBuilder().clusterId(ClusterConfig.newClusterId(RANDOM)).build();
         return new ClusterKeys(other, replicas, clients);
     }
 

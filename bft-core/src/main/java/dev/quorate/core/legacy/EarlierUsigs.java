@@ -73,15 +73,7 @@ public final class EarlierUsigs {
         return config.epoch().isFirst()
                         && config.versions().equals(Versions.FIRST)
                         && config.usig().isPresent()
-                ? new ClusterConfig(
-                                config.clusterId(),
-                                config.protocol(),
-                                config.signatureScheme(),
-                                config.replicas(),
-                                config.clients(),
-                                config.limits(),
-                                config.fastReads())
-                        .withAdministrators(config.administrators())
+                ? config.toBuilder().usig(Optional.empty()).epoch(Epoch.FIRST).build()
                 : config;
     }
 

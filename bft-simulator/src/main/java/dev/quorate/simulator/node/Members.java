@@ -9,6 +9,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
@@ -79,14 +80,15 @@ public record Members(ClusterConfig config, List<Identity> replicas, List<Identi
             clientInfos.add(new ClientInfo(new ClientId(i), publicKey(scheme, key)));
         }
         ClusterConfig config = new ClusterConfig(
-                ClusterConfig.newClusterId(random),
-                protocol,
-                signatureScheme,
-                replicaInfos,
-                clientInfos,
-                limits,
-                fastReads,
-                protocol == Protocol.MINBFT ? Optional.of(usigs(replicas)) : Optional.empty());
+                        ClusterConfig.newClusterId(random),
+                        protocol,
+                        signatureScheme,
+                        replicaInfos,
+                        clientInfos,
+                        limits,
+                        fastReads,
+                        protocol == Protocol.MINBFT ? Optional.of(usigs(replicas)) : Optional.empty())
+                .withVersions(Versions.newest());
         for (int i = 0; i < spares; i++) {
             replicaIdentities.add(new Identity(scheme.generate(random)));
         }

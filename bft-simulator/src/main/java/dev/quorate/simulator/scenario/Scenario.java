@@ -380,7 +380,7 @@ public final class Scenario {
 
     /** Collects what a scenario begins with. */
     public static final class Builder {
-        private Versions versions = Versions.FIRST;
+        private Versions versions = Versions.newest();
         private final Protocol protocol;
         private final int replicas;
         private final Set<Integer> played = new TreeSet<>();
@@ -436,7 +436,7 @@ public final class Scenario {
             return this;
         }
 
-        /** The versions with which the cluster begins; the first ones by default. */
+        /** The versions with which the cluster begins; the newest level by default. */
         public Builder versions(Versions first) {
             versions = first;
             return this;

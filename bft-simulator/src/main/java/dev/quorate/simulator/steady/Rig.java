@@ -7,7 +7,6 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.Versions;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.Adversary;
@@ -91,7 +90,7 @@ final class Rig {
 
     private static Members members(Setting setting, Workload workload) {
         Limits limits = setting.limits();
-        Members first = Members.create(
+        return Members.create(
                 new Seed(setting.seed()),
                 setting.protocol(),
                 SimulatedSignatures.NAME,
@@ -99,7 +98,6 @@ final class Rig {
                 workload.clients() + 1,
                 limits.with(Limit.CLIENT_RETRY, workload.retryMillis().orElse(limits.get(Limit.CLIENT_RETRY))),
                 workload.calls() == Workload.Calls.FAST_READS || workload.calls() == Workload.Calls.ORDERED_READS);
-        return new Members(first.config().withVersions(Versions.newest()), first.replicas(), first.clients());
     }
 
     private void addReplica(ReplicaId id) {

@@ -8,6 +8,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.PrePrepare;
@@ -26,12 +27,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EpochScenariosTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    private final Scenario cluster = Scenario.pbft(4)
-            .spares(4)
-            .clients(3)
-            .limit(Limit.CHECKPOINT_INTERVAL, 4)
-            .limit(Limit.WINDOW, 8)
-            .start();
+    private Scenario cluster = start(Versions.newest());
+
+    private static Scenario start(Versions versions) {
+        return Scenario.pbft(4)
+                .versions(versions)
+                .spares(4)
+                .clients(3)
+                .limit(Limit.CHECKPOINT_INTERVAL, 4)
+                .limit(Limit.WINDOW, 8)
+                .start();
+    }
 
     @Test
     @DisplayName("R1: a replica joins")
@@ -275,7 +281,8 @@ class EpochScenariosTest {
     }
 
     @Test
-    void aChangeIsRefusedWithTheReason() {
+    void atLevel1AChangeIsRefusedWithTheReason() {
+        cluster = start(Versions.FIRST);
         ClusterConfig before = cluster.config(0);
         SignedChange good = sign(before, add(4));
         SignedChange tooFew = SignedChange.of(before, add(4).next(), List.of(cluster.identity(0), cluster.identity(3)));

@@ -3,6 +3,7 @@ package dev.quorate.transport.channel;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.Versions;
 import dev.quorate.core.legacy.EarlierUsigs;
 import dev.quorate.crypto.Bytes;
 import io.netty.buffer.Unpooled;
@@ -51,7 +52,7 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
 
     /** What a replica says to clients of the releases before levels. Empty above level 1, whose configuration they cannot read. */
     public static Optional<Hello> forEarlierClients(ClusterConfig config) {
-        return config.versions().level() == 1
+        return !config.versions().has(Versions.Feature.NAMED_LEVEL)
                 ? Optional.of(new Hello(
                         BEFORE_LEVELS, config.clusterId(), config.epoch().code(), Verdict.WELCOME))
                 : Optional.empty();

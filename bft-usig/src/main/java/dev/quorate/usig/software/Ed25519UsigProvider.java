@@ -3,7 +3,6 @@ package dev.quorate.usig.software;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
@@ -67,7 +66,6 @@ public class Ed25519UsigProvider extends SoftwareUsigProvider {
             // There may be one of an initialisation that was interrupted; no state names it.
             Files.deleteIfExists(file);
             KeyFiles.write(file, key);
-            PrivateFiles.sync(file);
         }
         return certifier(key, directory);
     }

@@ -9,6 +9,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.storage.Durability;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
@@ -118,7 +119,7 @@ public final class LocalCluster implements AutoCloseable {
             for (int id = 0; id < ports.size(); id++) {
                 Path socket = tpms.start(folder.path().resolve("swtpm-" + id));
                 PrivateFiles.createDirectory(folder.usigDirectory(id));
-                Files.writeString(folder.usigDirectory(id).resolve("device"), socket + "\n");
+                DurableWrite.FOLDER_FILE.replace(folder.usigDirectory(id).resolve("device"), socket + "\n");
             }
         }
         config = KvFolder.create(folder.path(), plan.choices, ports, plan.clients)

@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli.local;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ public final class Wiring implements AutoCloseable {
     private void moveFiles(int id, String yaml) throws IOException {
         KvFolder own = folder(id);
         Files.createDirectory(own.path());
-        Files.writeString(own.configFile(), yaml);
+        DurableWrite.FOLDER_FILE.replace(own.configFile(), yaml);
         Files.copy(folder.storeFile(), own.storeFile());
         Files.move(folder.replicaKey(id), own.replicaKey(id));
         Files.move(folder.firstStart(id), own.firstStart(id));

@@ -6,6 +6,8 @@ import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaFiles;
+import dev.quorate.core.Versions;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
@@ -15,8 +17,7 @@ import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.Writer;
-import java.nio.file.Files;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
@@ -50,8 +51,8 @@ public record KvFolder(Path path) {
     /** The same for a cluster that differs from the usual one. */
     public static KvFolder create(Path path, Choices choices, List<Integer> ports, int clients) throws IOException {
         List<String> addresses = ports.stream().map(port -> HOST + ":" + port).toList();
-        KvFolder folder = new KvFolder(
-                ClusterFolder.create(path, choices, addresses, clients).path());
+        ClusterFolder.create(path, choices, addresses, clients).setVersions(Versions.newest(new KeyValueStore()));
+        KvFolder folder = new KvFolder(path);
         folder.describeNewStore(DEFAULT_STORE_MIB);
         return folder;
     }
@@ -76,22 +77,19 @@ public record KvFolder(Path path) {
 
     /** Lets a cluster that has not started yet begin on the map, with this quota. */
     public void describeNewStore(int mib) throws IOException {
-        Files.write(
+        DurableWrite.FOLDER_FILE.replace(
                 storeFile(),
-                List.of(
-                        "# Every replica needs this file. Do not change it once the cluster has started.",
-                        STORE_KEY + "=" + mib,
-                        FORM_KEY + "=" + MAP));
-        PrivateFiles.giveToFolderOwner(storeFile());
+                "# Every replica needs this file. Do not change it once the cluster has started.\n" + STORE_KEY + "="
+                        + mib + "\n" + FORM_KEY + "=" + MAP + "\n");
     }
 
     /** Lets the clients of a cluster that is made for measurements generate entries. */
     public void permitFill() throws IOException {
         Properties properties = storeProperties();
         properties.setProperty(FILL_KEY, "true");
-        try (Writer out = Files.newBufferedWriter(storeFile())) {
-            properties.store(out, null);
-        }
+        StringWriter text = new StringWriter();
+        properties.store(text, null);
+        DurableWrite.FOLDER_FILE.replace(storeFile(), text.toString());
     }
 
     /** The store in its initial state. */

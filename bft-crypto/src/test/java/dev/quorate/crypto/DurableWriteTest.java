@@ -1,0 +1,74 @@
+package dev.quorate.crypto;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@DisabledOnOs(OS.WINDOWS)
+class DurableWriteTest {
+    @TempDir
+    private Path dir;
+
+    @ParameterizedTest
+    @CsvSource({"OWN_SECRET, rw-------", "FOLDER_SECRET, rw-------", "FOLDER_FILE, rw-rw----"})
+    void onlyAFileThatIsNoSecretKeepsItsMode(DurableWrite kind, String mode) throws IOException {
+        Path file = Files.writeString(dir.resolve("file"), "old");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw----"));
+
+        kind.replace(file, "new");
+
+        assertThat(file).hasContent("new");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo(mode);
+        assertThat(dir.toFile().list()).containsExactly("file");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void creatingOverwritesNothing(DurableWrite kind) throws IOException {
+        Path file = Files.writeString(dir.resolve("file"), "old");
+
+        assertThatThrownBy(() -> kind.create(file, new byte[1])).isInstanceOf(FileAlreadyExistsException.class);
+
+        assertThat(file).hasContent("old");
+    }
+
+    @Test
+    void aReplacementThatFailsLeavesNothingBehind() throws IOException {
+        Files.createDirectories(dir.resolve("folder/inside"));
+
+        assertThatThrownBy(() -> DurableWrite.FOLDER_FILE.replace(dir.resolve("folder"), "new"))
+                .isInstanceOf(IOException.class);
+
+        assertThat(dir.toFile().list()).containsExactly("folder");
+    }
+
+    @Test
+    void severalWritersReplaceAFolderFileWhole() {
+        Path file = dir.resolve("file");
+
+        IntStream.range(0, 40).parallel().forEach(writer -> {
+            try {
+                DurableWrite.FOLDER_FILE.replace(
+                        file, String.valueOf(writer % 10).repeat(1_000));
+                assertThat(Files.readString(file)).matches("(.)\\1{999}");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+}
