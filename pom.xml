@@ -65,6 +65,7 @@
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.17.2</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jackson.version>2.22.3</jackson.version>
     <jline.version>3.30.6</jline.version>
     <jmh.version>1.37</jmh.version>
 
@@ -251,6 +252,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

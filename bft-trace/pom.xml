@@ -23,5 +23,9 @@
       <groupId>dev.quorate</groupId>
       <artifactId>bft-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
   </dependencies>
 </project>

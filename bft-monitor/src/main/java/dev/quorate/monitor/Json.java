@@ -1,44 +1,53 @@
 package dev.quorate.monitor;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.Collection;
-import java.util.HexFormat;
-import java.util.StringJoiner;
-import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
-/** Writes a JSON object, whatever the locale is. */
+/** Collects a JSON object, in the order of its members. */
 final class Json {
-    private final StringJoiner members = new StringJoiner(",", "{", "}");
+    private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** @param value null, an integer, a boolean, a string, another object, or a collection of those */
+    private final Map<String, Object> members = new LinkedHashMap<>();
+
+    /** @param value null, a number, a boolean, a string, another object, or a collection of those */
     Json with(String name, Object value) {
-        members.add(quote(name) + ":" + write(value));
+        members.put(name, value);
         return this;
     }
 
-    private static String write(Object value) {
-        if (value instanceof String text) {
-            return quote(text);
-        } else if (value instanceof Collection<?> values) {
-            return values.stream().map(Json::write).collect(Collectors.joining(",", "[", "]"));
-        }
-        return String.valueOf(value);
-    }
-
-    private static String quote(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (int at = 0; at < text.length(); at++) {
-            char next = text.charAt(at);
-            if (next < ' ' || next == '"' || next == '\\') {
-                quoted.append("\\u").append(HexFormat.of().toHexDigits(next));
-            } else {
-                quoted.append(next);
+    private static void write(Object value, JsonGenerator out) throws IOException {
+        if (value instanceof Json object) {
+            out.writeStartObject();
+            for (Map.Entry<String, Object> member : object.members.entrySet()) {
+                out.writeFieldName(member.getKey());
+                write(member.getValue(), out);
             }
+            out.writeEndObject();
+        } else if (value instanceof Collection<?> values) {
+            out.writeStartArray();
+            for (Object each : values) {
+                write(each, out);
+            }
+            out.writeEndArray();
+        } else {
+            out.writeObject(value);
         }
-        return quoted.append('"').toString();
     }
 
     @Override
     public String toString() {
-        return members.toString();
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = FACTORY.createGenerator(text)) {
+            write(this, out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
     }
 }

@@ -1,12 +1,15 @@
 package dev.quorate.trace;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * A trace as the page reads it: messages as arrows, everything else as marks, each as columns of numbers. -1 stands for
@@ -67,7 +70,11 @@ final class TraceData {
 
     /** Writes the data of the page as one JSON object. */
     static void write(Trace trace, Appendable out) throws IOException {
-        new TraceData(trace).write(trace, new TraceJson(out));
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = TraceJson.to(text)) {
+            new TraceData(trace).write(trace, json);
+        }
+        out.append(text.getBuffer());
     }
 
     private void message(TraceEvent.OfMessage event, int index) {
@@ -143,33 +150,57 @@ final class TraceData {
         return columns;
     }
 
-    private void write(Trace trace, TraceJson json) throws IOException {
-        json.begin('{').name("title").value(trace.title());
-        json.name("forgotten").value(trace.forgotten());
-        json.name("facts").begin('[');
-        for (Map.Entry<String, String> fact : trace.facts().entrySet()) {
-            json.begin('[').value(fact.getKey()).value(fact.getValue()).end(']');
-        }
-        json.end(']').name("nodes").begin('[');
-        for (TraceNode node : trace.nodes()) {
-            json.begin('[').value(node.kind().name()).value(node.id()).end(']');
-        }
-        json.end(']').name("steps").begin('[');
-        for (TraceEvent.NodeStep step : TraceEvent.NodeStep.values()) {
-            json.begin('[').value(step.name()).value(step.words()).end(']');
-        }
-        json.end(']').strings("texts", List.copyOf(texts.keySet()));
+    private void write(Trace trace, JsonGenerator json) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("title", trace.title());
+        json.writeNumberField("forgotten", trace.forgotten());
+        write(
+                json,
+                "facts",
+                trace.facts().entrySet().stream()
+                        .map(fact -> List.of(fact.getKey(), fact.getValue()))
+                        .toList());
+        write(
+                json,
+                "nodes",
+                trace.nodes().stream()
+                        .map(node -> List.<Object>of(node.kind().name(), node.id()))
+                        .toList());
+        write(
+                json,
+                "steps",
+                Stream.of(TraceEvent.NodeStep.values())
+                        .map(step -> List.of(step.name(), step.words()))
+                        .toList());
+        write(json, "texts", List.copyOf(texts.keySet()));
         write(json, "arrows", ARROW_COLUMNS, arrows);
         write(json, "marks", MARK_COLUMNS, marks);
-        json.end('}');
+        json.writeEndObject();
     }
 
-    private static void write(TraceJson json, String name, String[] names, List<List<Long>> columns)
+    private static void write(JsonGenerator json, String name, String[] names, List<List<Long>> columns)
             throws IOException {
-        json.name(name).begin('{');
+        json.writeObjectFieldStart(name);
         for (int i = 0; i < names.length; i++) {
-            json.numbers(names[i], columns.get(i));
+            write(json, names[i], columns.get(i));
         }
-        json.end('}');
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, String name, List<?> values) throws IOException {
+        json.writeFieldName(name);
+        write(json, values);
+    }
+
+    private static void write(JsonGenerator json, List<?> values) throws IOException {
+        json.writeStartArray();
+        for (Object value : values) {
+            if (value instanceof List<?> inner) {
+                write(json, inner);
+            } else {
+                json.writeObject(value);
+            }
+        }
+        json.writeEndArray();
     }
 }

@@ -1,91 +1,72 @@
 package dev.quorate.simulator.cli;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.check.Violation;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** What a campaign showed, as one JSON object. */
 final class JsonReport {
-    private final StringBuilder out = new StringBuilder();
-
     private JsonReport() {}
 
     static String of(String protocol, Campaign campaign) {
-        JsonReport report = new JsonReport();
-        report.write(protocol, campaign);
-        return report.out.toString();
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = new JsonFactory().createGenerator(text)) {
+            write(protocol, campaign, out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
     }
 
-    private void write(String protocol, Campaign campaign) {
-        out.append("{\"protocol\":");
-        string(protocol);
-        out.append(String.format(
-                Locale.ROOT,
-                ",\"runs\":%d,\"events\":%d,\"virtualSeconds\":%.3f,\"realSeconds\":%.3f,\"undecided\":%d,\"digest\":\"%s\"",
-                campaign.runs(),
-                campaign.events(),
-                campaign.virtualSeconds(),
-                campaign.realSeconds(),
-                campaign.undecided(),
-                campaign.digest().toHex()));
-        out.append(",\"failures\":[");
-        String separator = "";
+    private static void write(String protocol, Campaign campaign, JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        out.writeStringField("protocol", protocol);
+        out.writeNumberField("runs", campaign.runs());
+        out.writeNumberField("events", campaign.events());
+        out.writeNumberField("virtualSeconds", toMillisecond(campaign.virtualSeconds()));
+        out.writeNumberField("realSeconds", toMillisecond(campaign.realSeconds()));
+        out.writeNumberField("undecided", campaign.undecided());
+        out.writeStringField("digest", campaign.digest().toHex());
+        out.writeArrayFieldStart("failures");
         for (SimulationResult failure : campaign.failures().values()) {
-            out.append(separator);
-            failure(failure);
-            separator = ",";
+            write(failure, out);
         }
-        out.append("],\"coverage\":{");
-        separator = "";
+        out.writeEndArray();
+        out.writeObjectFieldStart("coverage");
         for (Map.Entry<String, Long> count : campaign.coverage().counts().entrySet()) {
-            out.append(separator);
-            string(count.getKey());
-            out.append(':').append(count.getValue());
-            separator = ",";
+            out.writeNumberField(count.getKey(), count.getValue());
         }
-        out.append("}}");
+        out.writeEndObject();
+        out.writeEndObject();
     }
 
-    private void failure(SimulationResult failure) {
+    private static void write(SimulationResult failure, JsonGenerator out) throws IOException {
         Violation violation = failure.violation().orElseThrow();
-        out.append("{\"seed\":").append(failure.seed().value()).append(",\"invariant\":");
-        string(violation.invariant());
-        out.append(",\"explanation\":");
-        string(violation.explanation());
-        out.append(",\"digest\":\"").append(failure.digest().toHex()).append("\",\"replay\":");
-        string(failure.replay());
-        out.append(",\"plan\":");
-        strings(failure.plan().words());
-        out.append(",\"lastEvents\":");
-        strings(failure.lastEvents());
-        out.append('}');
+        out.writeStartObject();
+        out.writeNumberField("seed", failure.seed().value());
+        out.writeStringField("invariant", violation.invariant());
+        out.writeStringField("explanation", violation.explanation());
+        out.writeStringField("digest", failure.digest().toHex());
+        out.writeStringField("replay", failure.replay());
+        write("plan", failure.plan().words(), out);
+        write("lastEvents", failure.lastEvents(), out);
+        out.writeEndObject();
     }
 
-    private void strings(List<String> values) {
-        out.append('[');
-        String separator = "";
-        for (String value : values) {
-            out.append(separator);
-            string(value);
-            separator = ",";
-        }
-        out.append(']');
+    private static void write(String name, List<String> values, JsonGenerator out) throws IOException {
+        out.writeFieldName(name);
+        out.writeArray(values.toArray(String[]::new), 0, values.size());
     }
 
-    private void string(String value) {
-        out.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c < ' ') {
-                out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                out.append(c);
-            }
-        }
-        out.append('"');
+    private static BigDecimal toMillisecond(double seconds) {
+        return BigDecimal.valueOf(seconds).setScale(3, RoundingMode.HALF_UP);
     }
 }

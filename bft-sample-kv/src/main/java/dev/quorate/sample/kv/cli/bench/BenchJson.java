@@ -1,103 +1,154 @@
 package dev.quorate.sample.kv.cli.bench;
 
-import dev.quorate.core.ClusterConfig;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.sample.kv.cli.local.ReplicaTraffic;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** What {@code kv bench} prints at its end, for programs. Figures are medians of the runs, which follow one by one. */
 final class BenchJson {
-    private BenchJson() {}
+    private final JsonGenerator out;
+
+    private BenchJson(JsonGenerator out) {
+        this.out = out;
+    }
 
     /** One object, on one line. */
     static String of(BenchReport report, BenchResult result, Bench.Outcome outcome) {
-        ClusterConfig config = report.config();
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = new JsonFactory().createGenerator(text)) {
+            BenchJson json = new BenchJson(out);
+            out.writeStartObject();
+            json.terms(report, result.load());
+            json.result(result);
+            json.outcome(outcome);
+            out.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    private void terms(BenchReport report, BenchLoad load) throws IOException {
         Bench bench = report.bench();
-        return String.format(
-                Locale.ROOT,
-                "{\"protocol\":\"%s\",\"durability\":%s,\"replicas\":%d,\"clients\":%d,\"pipeline\":%d,\"rate\":%s,"
-                        + "\"requestBytes\":%d,\"replyBytes\":%d,\"stateMib\":%d,\"entryBytes\":%d,"
-                        + "\"warmupSeconds\":%.3f,\"seconds\":%.3f,\"failed\":%d,"
-                        + "\"warmupViewChanges\":%s,\"viewChanges\":%s,"
-                        + "%s,\"runs\":[%s],\"perSecond\":%s,\"footprints\":[%s],\"recovery\":%s}",
-                config.protocol().configName(),
-                report.durability()
-                        .map(mode -> '"' + DurabilityName.nameOf(mode) + '"')
-                        .orElse("null"),
-                config.n(),
-                result.load().clients(),
-                result.load().underWay(),
-                result.load().rate().isPresent() ? result.load().rate().getAsInt() : "null",
-                bench.requestBytes(),
-                bench.replyBytes(),
-                bench.state().map(BenchState::mib).orElse(0),
-                bench.state().map(BenchState::entryBytes).orElse(0),
-                bench.warmup().toMillis() / 1e3,
-                bench.measured().toMillis() / 1e3,
-                result.failed(),
-                number(0, result.warmupViewChanges()),
-                number(0, result.viewChanges()),
-                figures(result.runs()),
-                result.runs().stream()
-                        .map(run -> "{" + figures(List.of(run)) + "}")
-                        .collect(Collectors.joining(",")),
-                result.perSecond(),
-                outcome.footprints().stream().map(BenchJson::footprint).collect(Collectors.joining(",")),
-                outcome.recovery().map(BenchJson::recovery).orElse("null"));
+        out.writeStringField("protocol", report.config().protocol().configName());
+        out.writeStringField(
+                "durability", report.durability().map(DurabilityName::nameOf).orElse(null));
+        out.writeNumberField("replicas", report.config().n());
+        out.writeNumberField("clients", load.clients());
+        out.writeNumberField("pipeline", load.underWay());
+        out.writeObjectField("rate", load.rate().isPresent() ? load.rate().getAsInt() : null);
+        out.writeNumberField("requestBytes", bench.requestBytes());
+        out.writeNumberField("replyBytes", bench.replyBytes());
+        out.writeNumberField("stateMib", bench.state().map(BenchState::mib).orElse(0));
+        out.writeNumberField(
+                "entryBytes", bench.state().map(BenchState::entryBytes).orElse(0));
+        number("warmupSeconds", 3, bench.warmup().toMillis() / 1e3);
+        number("seconds", 3, bench.measured().toMillis() / 1e3);
     }
 
-    private static String footprint(BenchFootprint footprint) {
-        return "{\"peakResidentMib\":" + number(1, footprint.peakResidentMib()) + ",\"storeMib\":"
-                + number(1, footprint.storeMib()) + "}";
+    private void result(BenchResult result) throws IOException {
+        out.writeNumberField("failed", result.failed());
+        number("warmupViewChanges", 0, result.warmupViewChanges());
+        number("viewChanges", 0, result.viewChanges());
+        figures(result.runs());
+        out.writeArrayFieldStart("runs");
+        for (BenchRun run : result.runs()) {
+            out.writeStartObject();
+            figures(List.of(run));
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+        out.writeArrayFieldStart("perSecond");
+        for (long requests : result.perSecond()) {
+            out.writeNumber(requests);
+        }
+        out.writeEndArray();
     }
 
-    private static String recovery(BenchRecovery recovery) {
-        return "{\"restartSeconds\":" + number(2, recovery.restartSeconds())
-                + ",\"catchUpSeconds\":" + number(2, recovery.catchUpSeconds())
-                + ",\"requestsPerSecond\":" + number(1, recovery.requestsPerSecond())
-                + ",\"failed\":" + recovery.failed()
-                + ",\"footprint\":" + footprint(recovery.footprint()) + "}";
+    private void outcome(Bench.Outcome outcome) throws IOException {
+        out.writeArrayFieldStart("footprints");
+        for (BenchFootprint footprint : outcome.footprints()) {
+            footprint(footprint);
+        }
+        out.writeEndArray();
+        out.writeFieldName("recovery");
+        if (outcome.recovery().isPresent()) {
+            recovery(outcome.recovery().get());
+        } else {
+            out.writeNull();
+        }
     }
 
-    private static String figures(List<BenchRun> runs) {
-        int replicas = runs.get(0).replicaCpuMicros().size();
-        return "\"completed\":" + median(0, runs, BenchRun::requests)
-                + ",\"requestsPerSecond\":" + median(1, runs, BenchRun::requestsPerSecond)
-                + ",\"offeredPerSecond\":" + median(1, runs, BenchRun::offeredPerSecond)
-                + ",\"refusedPerSecond\":" + median(1, runs, BenchRun::refusedPerSecond)
-                + ",\"latencyMillis\":{\"p50\":" + median(3, runs, run -> run.millis(50))
-                + ",\"p90\":" + median(3, runs, run -> run.millis(90))
-                + ",\"p99\":" + median(3, runs, run -> run.millis(99))
-                + ",\"max\":" + median(3, runs, run -> run.millis(100))
-                + "},\"requestsPerBatch\":" + median(2, runs, BenchRun::batch)
-                + ",\"cpuMicrosPerRequest\":{\"clients\":" + median(1, runs, BenchRun::clientCpuMicros)
-                + ",\"replicas\":"
-                + IntStream.range(0, replicas)
-                        .mapToObj(i ->
-                                median(1, runs, run -> run.replicaCpuMicros().get(i)))
-                        .collect(Collectors.joining(",", "[", "]"))
-                + "},\"replicaTrafficPerRequest\":{\"messagesReceived\":" + traffic(runs, ReplicaTraffic::received)
-                + ",\"bytesReceived\":" + traffic(runs, ReplicaTraffic::receivedBytes)
-                + ",\"messagesSent\":" + traffic(runs, ReplicaTraffic::sent)
-                + ",\"bytesSent\":" + traffic(runs, ReplicaTraffic::sentBytes)
-                + "}";
+    private void footprint(BenchFootprint footprint) throws IOException {
+        out.writeStartObject();
+        number("peakResidentMib", 1, footprint.peakResidentMib());
+        number("storeMib", 1, footprint.storeMib());
+        out.writeEndObject();
     }
 
-    private static String traffic(List<BenchRun> runs, ToLongFunction<ReplicaTraffic> part) {
-        return median(1, runs, run -> run.traffic(part));
+    private void recovery(BenchRecovery recovery) throws IOException {
+        out.writeStartObject();
+        number("restartSeconds", 2, recovery.restartSeconds());
+        number("catchUpSeconds", 2, recovery.catchUpSeconds());
+        number("requestsPerSecond", 1, recovery.requestsPerSecond());
+        out.writeNumberField("failed", recovery.failed());
+        out.writeFieldName("footprint");
+        footprint(recovery.footprint());
+        out.writeEndObject();
     }
 
-    private static String median(int decimals, List<BenchRun> runs, ToDoubleFunction<BenchRun> figure) {
-        return number(
-                decimals, Spread.of(runs.stream().mapToDouble(figure).toArray()).median());
+    private void figures(List<BenchRun> runs) throws IOException {
+        number("completed", 0, median(runs, BenchRun::requests));
+        number("requestsPerSecond", 1, median(runs, BenchRun::requestsPerSecond));
+        number("offeredPerSecond", 1, median(runs, BenchRun::offeredPerSecond));
+        number("refusedPerSecond", 1, median(runs, BenchRun::refusedPerSecond));
+        out.writeObjectFieldStart("latencyMillis");
+        number("p50", 3, median(runs, run -> run.millis(50)));
+        number("p90", 3, median(runs, run -> run.millis(90)));
+        number("p99", 3, median(runs, run -> run.millis(99)));
+        number("max", 3, median(runs, run -> run.millis(100)));
+        out.writeEndObject();
+        number("requestsPerBatch", 2, median(runs, BenchRun::batch));
+        costs(runs);
     }
 
-    private static String number(int decimals, double value) {
-        return Double.isFinite(value) ? String.format(Locale.ROOT, "%." + decimals + "f", value) : "null";
+    private void costs(List<BenchRun> runs) throws IOException {
+        out.writeObjectFieldStart("cpuMicrosPerRequest");
+        number("clients", 1, median(runs, BenchRun::clientCpuMicros));
+        out.writeArrayFieldStart("replicas");
+        for (int i = 0; i < runs.get(0).replicaCpuMicros().size(); i++) {
+            int replica = i;
+            out.writeNumber(
+                    rounded(1, median(runs, run -> run.replicaCpuMicros().get(replica))));
+        }
+        out.writeEndArray();
+        out.writeEndObject();
+        out.writeObjectFieldStart("replicaTrafficPerRequest");
+        number("messagesReceived", 1, median(runs, run -> run.traffic(ReplicaTraffic::received)));
+        number("bytesReceived", 1, median(runs, run -> run.traffic(ReplicaTraffic::receivedBytes)));
+        number("messagesSent", 1, median(runs, run -> run.traffic(ReplicaTraffic::sent)));
+        number("bytesSent", 1, median(runs, run -> run.traffic(ReplicaTraffic::sentBytes)));
+        out.writeEndObject();
+    }
+
+    private static double median(List<BenchRun> runs, ToDoubleFunction<BenchRun> figure) {
+        return Spread.of(runs.stream().mapToDouble(figure).toArray()).median();
+    }
+
+    private void number(String name, int decimals, double value) throws IOException {
+        out.writeNumberField(name, rounded(decimals, value));
+    }
+
+    /** Null if the figure is unknown. */
+    private static BigDecimal rounded(int decimals, double value) {
+        return Double.isFinite(value) ? BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP) : null;
     }
 }
