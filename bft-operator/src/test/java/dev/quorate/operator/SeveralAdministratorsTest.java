@@ -9,6 +9,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.operator.change.ChangeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -70,6 +70,10 @@ class FloorsTest {
             .because("a floor that knows what stands on it cannot be used, tested or understood without it");
 
     @ArchTest
+    static final ArchRule THE_OPERATOR_HAS_NO_CYCLES =
+            slices().matching("dev.quorate.operator.(*)").should().beFreeOfCycles();
+
+    @ArchTest
     static final ArchRule THE_SAMPLE_HAS_NO_CYCLES = slices().matching("dev.quorate.sample.(**)")
             .should()
             .beFreeOfCycles()

@@ -3,7 +3,7 @@ package dev.quorate.simulator;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
-import dev.quorate.simulator.node.ClientPlan;
+import dev.quorate.simulator.node.client.ClientPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

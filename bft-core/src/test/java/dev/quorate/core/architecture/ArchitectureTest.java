@@ -48,9 +48,6 @@ class ArchitectureTest {
         CORE + ".minbft..",
         CORE + ".client.."
     };
-    /** What carries out effects on the service, outside of any protocol. */
-    private static final String SERVICE_RUNNER = SMR + ".execution.ServiceRunner";
-
     private static final DescribedPredicate<AccessTarget.CodeUnitCallTarget> CLOCK = calls(
             "the time or randomness",
             System.class,
@@ -171,8 +168,6 @@ class ArchitectureTest {
     static final ArchRule PROTOCOLS_DO_NOT_LOG = noClasses()
             .that()
             .resideInAnyPackage(PROTOCOL)
-            .and()
-            .doNotHaveFullyQualifiedName(SERVICE_RUNNER)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.slf4j..")
@@ -304,6 +299,8 @@ class ArchitectureTest {
             .definedBy(SMR + ".execution")
             .layer("checkpoint")
             .definedBy(SMR + ".checkpoint")
+            .layer("query")
+            .definedBy(SMR + ".query")
             .layer("replica")
             .definedBy(SMR + ".replica")
             .whereLayer("state")
@@ -318,6 +315,8 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("state", "smr", "request")
             .whereLayer("checkpoint")
             .mayOnlyAccessLayers("state", "smr", "execution")
+            .whereLayer("query")
+            .mayOnlyAccessLayers("state", "smr", "request", "execution", "checkpoint")
             .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage(SMR + ".."))
             .because("each part of replication can be read without those that use it");
 

@@ -41,4 +41,11 @@ public final class CliException extends RuntimeException {
     public int exitCode() {
         return exitCode;
     }
+
+    /** Throws if the value of an option is out of its range. */
+    public static void requireRange(String option, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw mistake(option + " is " + value + ", but has to be from " + min + " to " + max);
+        }
+    }
 }

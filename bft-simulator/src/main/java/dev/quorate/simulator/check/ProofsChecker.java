@@ -15,7 +15,7 @@ import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.smr.execution.ServiceRunner;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;

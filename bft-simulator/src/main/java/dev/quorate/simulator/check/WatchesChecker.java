@@ -10,7 +10,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
-import dev.quorate.core.smr.execution.ServiceRunner;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;

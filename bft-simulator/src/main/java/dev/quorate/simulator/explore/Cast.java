@@ -15,7 +15,7 @@ import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Members;
-import dev.quorate.simulator.node.ServiceOnMap;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

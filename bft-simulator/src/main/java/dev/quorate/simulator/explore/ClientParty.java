@@ -9,8 +9,8 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
-import dev.quorate.simulator.node.ClientDriver;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.client.ClientDriver;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

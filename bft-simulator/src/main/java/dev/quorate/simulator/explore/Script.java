@@ -36,7 +36,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.node.Members;
-import dev.quorate.simulator.node.ServiceOnMap;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.quorate.simulator.explore;
 
 import dev.quorate.simulator.node.Members;
-import dev.quorate.simulator.node.ServiceOnMap;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

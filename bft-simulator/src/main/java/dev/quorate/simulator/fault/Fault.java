@@ -1,8 +1,8 @@
 package dev.quorate.simulator.fault;
 
 import dev.quorate.core.wire.Peer;
-import dev.quorate.simulator.node.ErraticPredictor;
-import dev.quorate.simulator.node.ErraticService;
+import dev.quorate.simulator.node.service.ErraticPredictor;
+import dev.quorate.simulator.node.service.ErraticService;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
-import dev.quorate.simulator.node.ClientPlan;
+import dev.quorate.simulator.node.client.ClientPlan;
 import java.util.ArrayList;
 import java.util.List;
 

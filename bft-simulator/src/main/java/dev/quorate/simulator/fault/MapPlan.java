@@ -1,7 +1,7 @@
 package dev.quorate.simulator.fault;
 
 import dev.quorate.core.ReplicaId;
-import dev.quorate.simulator.node.ServiceOnMap;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.List;
 import java.util.Optional;
 

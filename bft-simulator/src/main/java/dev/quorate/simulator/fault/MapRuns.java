@@ -9,7 +9,7 @@ import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.MapDamage;
-import dev.quorate.simulator.node.ServiceOnMap;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

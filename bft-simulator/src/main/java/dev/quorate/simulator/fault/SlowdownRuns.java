@@ -8,8 +8,8 @@ import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.network.LinkConditions;
-import dev.quorate.simulator.node.ClientPlan;
 import dev.quorate.simulator.node.NodeTiming;
+import dev.quorate.simulator.node.client.ClientPlan;
 import java.util.ArrayList;
 import java.util.List;
 

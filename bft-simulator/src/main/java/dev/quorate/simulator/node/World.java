@@ -77,7 +77,7 @@ public final class World {
     }
 
     /** The requests of correct clients that are for the replicas themselves: no service gets to see them. */
-    Set<RequestId> changes() {
+    public Set<RequestId> changes() {
         return changes;
     }
 
@@ -94,7 +94,7 @@ public final class World {
         return timing;
     }
 
-    CoreFactory cores() {
+    public CoreFactory cores() {
         return cores;
     }
 

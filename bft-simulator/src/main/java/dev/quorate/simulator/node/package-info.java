@@ -1,5 +1,5 @@
 /**
- * Replicas and clients of a run: drivers of the production state machines in virtual time, with virtual disks, service
+ * The replicas of a run: drivers of the production state machines in virtual time, with virtual disks, service
  * threads, timers and clocks.
  *
  * <p>API level: internal.

@@ -2,9 +2,9 @@ package dev.quorate.transport.driver;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapDamagedException;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.execution.ServiceRunner;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.transport.thread.Waiter;

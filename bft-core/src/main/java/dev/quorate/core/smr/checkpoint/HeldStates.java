@@ -96,18 +96,18 @@ public final class HeldStates {
     }
 
     /** The states that a peer or a backup is fetching. */
-    List<SequenceNumber> leased() {
+    public List<SequenceNumber> leased() {
         return Stream.concat(Stream.ofNullable(leased), ofBackup.stream()).toList();
     }
 
     /** Keeps the state at this checkpoint in place of the last one that was named, and beside the one that a peer has leased. */
-    void holdForBackup(Optional<SequenceNumber> at) {
+    public void holdForBackup(Optional<SequenceNumber> at) {
         ofBackup = at;
         discard();
     }
 
     /** The state at a checkpoint, if it is held. */
-    Optional<StateImage> at(SequenceNumber at) {
+    public Optional<StateImage> at(SequenceNumber at) {
         return Optional.ofNullable(images.get(at));
     }
 
@@ -132,7 +132,7 @@ public final class HeldStates {
     }
 
     /** The state at a checkpoint for a peer that fetches it: one is kept as long as parts of it are asked for. */
-    Optional<StateImage> lease(SequenceNumber at, ReplicaId peer) {
+    public Optional<StateImage> lease(SequenceNumber at, ReplicaId peer) {
         if (images.containsKey(at)) {
             if (leased == null && isNext(peer)) {
                 leased = at;

@@ -84,12 +84,12 @@ public final class StateSource {
     }
 
     /** What a part of that length takes of a budget. */
-    static long cost(long bytes) {
+    public static long cost(long bytes) {
         return Math.max(bytes, LEAST_BYTES);
     }
 
     /** What a part with these nodes takes of a budget. */
-    static long cost(List<NodeId> nodes) {
+    public static long cost(List<NodeId> nodes) {
         return cost(nodes.stream().mapToLong(id -> id.length() + NODE_BYTES).sum());
     }
 

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * another version of the service. So it stores a digest of each batch's results before it replies, and stops if the replay gives
  * other ones.
  *
- * <p>Large results come in {@linkplain ServiceRunner#PORTION_BYTES portions}, each with a record of its own. The same results give
+ * <p>Large results come in portions, each with a record of its own. The same results give
  * the same portions.
  *
  * <p>Bound: one digest for each portion of each position of the window.

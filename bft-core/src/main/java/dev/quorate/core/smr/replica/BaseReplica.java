@@ -7,12 +7,9 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Complaint;
-import dev.quorate.core.message.FetchBackup;
-import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
-import dev.quorate.core.message.Read;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.ReqViewChange;
@@ -20,7 +17,6 @@ import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
-import dev.quorate.core.message.Watch;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
@@ -141,7 +137,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         SequenceNumber stableBefore = parts.window.low();
         dispatch(event);
         proceed();
-        parts.backupSource.update();
+        parts.queries.update();
         if (parts.window.low().isAfter(stableBefore)) {
             onStable();
         } else if (mustDiscard && mayDiscard()) {
@@ -170,7 +166,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.effects.report(new Notice.FellBehind(parts.execution.executed(), parts.window.low()));
         }
         keepProof();
-        parts.proofSource.serve();
+        parts.queries.onCheckpoint();
         mustDiscard = true;
         if (mayDiscard()) {
             discard();
@@ -192,7 +188,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         } else if (event instanceof Event.SnapshotTaken snapshot) {
             parts.checkpoints.complete(snapshot);
             parts.mapUpkeep.onStored(snapshot.sequenceNumber());
-            parts.proofSource.serve();
+            parts.queries.onCheckpoint();
         } else if (event instanceof Event.StateInstalled) {
             boolean mended = parts.stateTransfer.onInstalled();
             proposer().continueAfter(proposed());
@@ -200,7 +196,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
                 parts.restored();
                 onMended();
             }
-            parts.watches.onInstalled();
+            parts.queries.onInstalled();
             parts.backlog.ask(); // Perhaps the others still have what follows.
             fetchStateIfNeeded(false);
         } else if (event instanceof Event.TimerFired fired) {
@@ -210,10 +206,6 @@ public abstract class BaseReplica implements ReplicaProtocol {
             retransmission().onConnected(connected.peer());
         } else if (event instanceof Event.PeerDisconnected disconnected) {
             parts.synchronizer.onDisconnected(disconnected.peer());
-        } else if (event instanceof Event.ReadDone read) {
-            parts.fastReads.onDone(read);
-        } else if (event instanceof Event.ProofMade made) {
-            parts.proofSource.onMade(made);
         } else if (event instanceof Event.Certified answer) {
             onCertified(answer);
         } else if (event instanceof Event.UsigRenewed renewed) {
@@ -234,18 +226,14 @@ public abstract class BaseReplica implements ReplicaProtocol {
             retransmission().start();
             fetchStateIfNeeded(false);
         } else {
-            onMapEvent(event);
+            onAnswer(event);
         }
     }
 
-    /** The service's map, or its store, has answered. */
-    private void onMapEvent(Event event) {
+    /** The service, its map or its store has answered. */
+    private void onAnswer(Event event) {
         if (event instanceof Event.NodesRead read && read.request() instanceof FetchState fetch) {
             parts.stateSource.onRead(fetch, read.content());
-        } else if (event instanceof Event.NodesRead read && read.request() instanceof FetchBackup fetch) {
-            parts.backupSource.onRead(fetch, read.content());
-        } else if (event instanceof Event.ChangesRead read) {
-            parts.watches.onRead(read);
         } else if (event instanceof Event.NodesImported imported) {
             parts.stateTransfer.onImported(imported);
         } else if (event instanceof Event.Scrubbed) {
@@ -255,6 +243,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.stateTransfer.onDamaged(damaged.reason());
         } else if (event instanceof Event.StateNotInstalled failed) {
             parts.stateTransfer.onNotInstalled(failed.reason());
+        } else {
+            parts.queries.onAnswer(event);
         }
     }
 
@@ -271,19 +261,18 @@ public abstract class BaseReplica implements ReplicaProtocol {
             case STATE_PART -> parts.stateTransfer.onPart(received.as(StatePart.class));
             case HANDOVER -> departure.onHandover(received.as(Handover.class));
             case REJOIN -> parts.rejoins.onRejoin(received.as(Rejoin.class));
-            case READ -> parts.fastReads.onRead(received.as(Read.class));
-            case FETCH_PROOF -> parts.proofSource.onFetch(received.as(FetchProof.class));
-            case FETCH_BACKUP -> parts.backupSource.onFetch(received.as(FetchBackup.class));
-            case WATCH -> parts.watches.onWatch(received.as(Watch.class));
-            default -> receive(received);
+            default -> {
+                if (!parts.queries.receive(received)) {
+                    receive(received);
+                }
+            }
         }
     }
 
     /** Resumes from the store after a restart. */
     private void recover(Event.Recovered memory) {
         parts.inherit(memory.carryover());
-        parts.proofSource.recall(memory.handovers());
-        parts.backupSource.recall(memory.handovers());
+        parts.queries.recall(memory);
         // A replica that has lost its memory cannot tell whether its own states were right.
         if (!memory.amnesic()) {
             memory.states().forEach(parts.execution::recall);
@@ -383,8 +372,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         tick();
         parts.checkpoints.onTick();
         parts.stateSource.onTick();
-        parts.proofSource.onTick();
-        parts.backupSource.onTick();
+        parts.queries.onTick();
         parts.stateTransfer.onTick();
         parts.mapUpkeep.onTick();
         parts.backlog.onTick(isLeftBehind());

@@ -13,19 +13,16 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Window;
-import dev.quorate.core.smr.checkpoint.BackupSource;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.checkpoint.MapUpkeep;
-import dev.quorate.core.smr.checkpoint.ProofSource;
 import dev.quorate.core.smr.checkpoint.StateSource;
 import dev.quorate.core.smr.checkpoint.StateTransfer;
 import dev.quorate.core.smr.execution.Backlog;
 import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.Execution;
-import dev.quorate.core.smr.execution.FastReads;
-import dev.quorate.core.smr.execution.HeldWatches;
 import dev.quorate.core.smr.execution.Rejoins;
 import dev.quorate.core.smr.execution.ReplayCheck;
+import dev.quorate.core.smr.query.Queries;
 import dev.quorate.core.smr.request.Replies;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.smr.state.SessionTable;
@@ -63,10 +60,7 @@ public final class ReplicaParts {
     public final PrimaryJudge judge;
     public final StateTransfer stateTransfer;
     public final StateSource stateSource;
-    public final FastReads fastReads;
-    final ProofSource proofSource;
-    final BackupSource backupSource;
-    final HeldWatches watches;
+    final Queries queries;
     final Filling filling;
     final MapUpkeep mapUpkeep;
     final ReplayCheck replayCheck;
@@ -132,10 +126,7 @@ public final class ReplicaParts {
         stateTransfer = new StateTransfer(self, config.n(), quorums.weak(), sealer, checkpoints, execution, effects);
         stateSource = new StateSource(self, sealer, checkpoints.states(), effects);
         mapUpkeep = new MapUpkeep(checkpoints, stateTransfer, effects);
-        fastReads = new FastReads(config, replies, execution, effects, this::mode);
-        proofSource = new ProofSource(config, self, sealer, checkpoints, effects);
-        backupSource = new BackupSource(config, self, sealer, checkpoints, execution.checkpointRequests(), effects);
-        watches = new HeldWatches(self, limits, sealer, execution, effects, checkpoints::hasDiverged);
+        queries = new Queries(config, self, sealer, replies, execution, checkpoints, effects, this::mode);
         filling = new Filling(config, window, execution);
         replayCheck = new ReplayCheck(self, sealer, window, effects);
         judge = new PrimaryJudge(limits, synchronizer, effects);
@@ -218,7 +209,7 @@ public final class ReplicaParts {
             if (!execution.isVoid(executed.sequenceNumber())) {
                 synchronizer.onProgress();
             }
-            watches.onExecuted(executed.sequenceNumber(), executed.changed());
+            queries.onExecuted(executed);
         }
     }
 
@@ -255,7 +246,6 @@ public final class ReplicaParts {
             execution.allowMoreResults();
         }
         replies.onTick();
-        watches.onTick();
         rejoins.onTick();
         filling.onTick(judge.lagTicks());
         waits.onTick();

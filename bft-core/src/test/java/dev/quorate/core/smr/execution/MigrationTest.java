@@ -10,6 +10,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.MapStore;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.Bookkeeping;

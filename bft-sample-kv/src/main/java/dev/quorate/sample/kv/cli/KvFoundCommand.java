@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv.cli;
 
-import dev.quorate.operator.FoundCommand;
+import dev.quorate.operator.found.FoundCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package dev.quorate.sample.kv.cli;
 
-import dev.quorate.operator.InitCommand;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.found.InitCommand;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
 import java.io.IOException;

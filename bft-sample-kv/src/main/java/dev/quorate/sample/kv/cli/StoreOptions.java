@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv.cli;
 
-import dev.quorate.operator.InitCommand;
+import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ final class StoreOptions {
     private int storeMib = KvFolder.DEFAULT_STORE_MIB;
 
     void requireValid() {
-        InitCommand.requireRange("--store-mib", storeMib, 1, KvFolder.MAX_STORE_MIB);
+        CliException.requireRange("--store-mib", storeMib, 1, KvFolder.MAX_STORE_MIB);
     }
 
     void write(Path folder) throws IOException {

@@ -6,7 +6,7 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Protocol;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.Ports;
-import dev.quorate.operator.VerifyCommand;
+import dev.quorate.operator.backup.VerifyCommand;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;

@@ -1,0 +1,335 @@
+package dev.quorate.core.service;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.PredictingService;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
+import dev.quorate.core.map.ChangedKeys;
+import dev.quorate.core.map.MapDamagedException;
+import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.execution.ReplayCheck;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out on a service what the protocol asks for. Not thread-safe: for the one thread of the service. */
+public final class ServiceRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceRunner.class);
+
+    /**
+     * Once results reach this size, they go to the replica before the rest of their batch is executed. Stores depend on it: with
+     * another size, {@link ReplayCheck} would refuse their large batches.
+     */
+    public static final int PORTION_BYTES = 4 << 20;
+
+    private final ReplicatedService service;
+
+    /** Empty unless the service is a {@link MapService}. */
+    private final Optional<ServiceMap> map;
+
+    private final MapRunner maps;
+    private final ServiceStates states;
+    private volatile int maxResultBytes;
+    private volatile int maxPredictionBytes;
+    /** How many exceptions of each type the service has thrown, by kind of call. */
+    private final Map<String, Long> failures = new TreeMap<>();
+
+    private SequenceNumber executed = SequenceNumber.ZERO;
+
+    /** The version of the service's present state. */
+    private int version;
+
+    /** For a service in version 0. */
+    public ServiceRunner(ReplicatedService service, Limits limits) {
+        this(service, limits, 0);
+    }
+
+    /** @param version that of the service's initial state */
+    public ServiceRunner(ReplicatedService service, Limits limits, int version) {
+        this.service = service;
+        this.version = version;
+        map = service instanceof MapService own ? Optional.of(own.serviceMap()) : Optional.empty();
+        maps = new MapRunner(map);
+        states = new ServiceStates(service, map, maps);
+        use(limits);
+    }
+
+    /** Takes the limits of a new epoch. On any thread: nobody waits for the results of the epoch before any more. */
+    public void use(Limits limits) {
+        maxResultBytes = limits.get(Limit.MAX_RESULT_BYTES);
+        maxPredictionBytes = limits.get(Limit.MAX_PREDICTION_BYTES);
+    }
+
+    /** Whether the service predicts: see {@link PredictingService}. */
+    public boolean predicts() {
+        return service instanceof PredictingService;
+    }
+
+    /** What carries out the effects for the map's store, on other threads. */
+    public MapRunner maps() {
+        return maps;
+    }
+
+    // --- operations
+
+    /**
+     * Carries out an execution, a read, a watch, a prediction or a judgement.
+     *
+     * @param first gets what precedes the answer: {@linkplain #execute(Effect.Execute, Consumer) early results}, or the report of damage
+     * @throws IOException if the map's store has failed
+     */
+    public Event call(Effect.ForService effect, Consumer<Event> first) throws IOException {
+        if (effect instanceof Effect.Execute execute) {
+            try {
+                return execute(execute, first::accept);
+            } catch (MapDamagedException e) {
+                return new Event.StateDamaged(e.getMessage());
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+        }
+        Event answer = answerTo(effect);
+        try {
+            if (map.isPresent()) {
+                map.get().store().check();
+            }
+        } catch (MapDamagedException e) {
+            first.accept(new Event.StateDamaged(e.getMessage())); // So the replica does not act on the answer.
+        }
+        return answer;
+    }
+
+    private Event answerTo(Effect.ForService question) {
+        if (question instanceof Effect.Read read) {
+            return read(read);
+        } else if (question instanceof Effect.ReadChanges watches) {
+            return ChangeReader.read(map, watches, executed);
+        } else if (question instanceof Effect.Predict predict) {
+            return predict(predict);
+        }
+        return judge((Effect.Judge) question);
+    }
+
+    private void checkMap(SequenceNumber at) {
+        try {
+            if (map.isPresent()) {
+                map.get().afterOperation(at);
+            }
+        } catch (StoreException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Executes a batch.
+     *
+     * @param first gets the early results, if all together are too large to hold
+     * @return the remaining results
+     */
+    public Event.Executed execute(Effect.Execute effect, Consumer<Event.Executed> first) {
+        List<Result> results = new ArrayList<>();
+        long bytes = 0;
+        checkMap(effect.sequenceNumber());
+        for (Operation operation : effect.operations()) {
+            if (bytes >= PORTION_BYTES) {
+                first.accept(new Event.Executed(effect.sequenceNumber(), results));
+                results = new ArrayList<>();
+                bytes = 0;
+            }
+            Result result = execute(operation.withServiceVersion(version));
+            checkMap(effect.sequenceNumber());
+            results.add(result);
+            bytes += result.value().length();
+        }
+        effect.migration().ifPresent(next -> migrate(next, effect.sequenceNumber()));
+        executed = effect.sequenceNumber();
+        return new Event.Executed(
+                executed,
+                results,
+                map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE));
+    }
+
+    /** A failure stops the replica: the next configuration needs the migrated state. */
+    private void migrate(int next, SequenceNumber at) {
+        requireCodeFor(next);
+        LOG.info("The service migrates to version {} at {}", next, at);
+        try {
+            service.migrateToVersion(next);
+        } catch (Exception e) {
+            checkMap(at);
+            throw new IllegalStateException(
+                    "the migration to service version " + next + " failed: correct it, and start this replica again",
+                    e);
+        }
+        checkMap(at);
+        version = next;
+    }
+
+    private void requireCodeFor(int serviceVersion) {
+        new Versions(Versions.newestLevel(), serviceVersion).requireSupportedBy(service);
+    }
+
+    private List<Operation> inVersion(List<Operation> operations) {
+        return operations.stream()
+                .map(operation -> operation.withServiceVersion(version))
+                .toList();
+    }
+
+    private Result execute(Operation operation) {
+        try {
+            return result(service.execute(operation), operation);
+        } catch (OperationRefusedException e) {
+            return refused(e);
+        } catch (Exception e) {
+            return failed(operation, e);
+        }
+    }
+
+    /** Reads in the present state. */
+    public Event.ReadDone read(Effect.Read effect) {
+        Event.ReadDone done = askService(effect);
+        return maps.hasFault()
+                ? new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED))
+                : done;
+    }
+
+    private Event.ReadDone askService(Effect.Read effect) {
+        RequestId id = effect.read();
+        Operation operation = new Operation(id.client(), executed, effect.operation()).withServiceVersion(version);
+        try {
+            ReadResult read = service.read(operation);
+            SequenceNumber stamp = read.lastChanged().orElse(executed);
+            if (stamp.isAfter(executed)) {
+                throw new IllegalStateException("last changed at " + stamp + ", but executed up to " + executed);
+            }
+            return new Event.ReadDone(id, stamp, result(read.value(), operation));
+        } catch (UnsupportedOperationException e) {
+            return new Event.ReadDone(id, executed, Result.error(Result.Outcome.SERVICE_FAILED));
+        } catch (OperationRefusedException e) {
+            return new Event.ReadDone(id, executed, refused(e));
+        } catch (Exception e) {
+            return new Event.ReadDone(id, executed, failed(operation, e));
+        }
+    }
+
+    private Result result(byte[] value, Operation operation) {
+        if (value == null) {
+            return failed(operation, new NullPointerException("the service returned null"));
+        }
+        if (value.length > maxResultBytes) {
+            return Result.error(Result.Outcome.RESULT_TOO_LARGE);
+        }
+        return Result.ok(Bytes.copyOf(value));
+    }
+
+    private Result refused(OperationRefusedException e) {
+        Bytes reason = Bytes.wrap(e.reason());
+        return reason.length() > maxResultBytes
+                ? Result.error(Result.Outcome.RESULT_TOO_LARGE)
+                : Result.refused(reason);
+    }
+
+    private Result failed(Operation operation, Exception e) {
+        // The message stays here: it may differ between machines, and a reply must not.
+        log("failed at", operation, e);
+        return Result.error(Result.Outcome.SERVICE_FAILED);
+    }
+
+    /** Logs the 1st, 2nd, 4th, 8th and so on of each type: clients can cause any number of them. */
+    private void log(String what, Object where, Exception e) {
+        if (maps.hasFault()) {
+            return; // The service is not to blame.
+        }
+        long times = failures.merge(what + " " + e.getClass().getName(), 1L, Long::sum);
+        if (Long.bitCount(times) == 1) {
+            LOG.warn("The service {} {}. This is exception number {} of its type", what, where, times, e);
+        }
+    }
+
+    // --- predictions
+
+    public Event.Predicted predict(Effect.Predict effect) {
+        Bytes prediction = prediction(effect);
+        return new Event.Predicted(effect.sequenceNumber(), effect.view(), maps.hasFault() ? Bytes.EMPTY : prediction);
+    }
+
+    private Bytes prediction(Effect.Predict effect) {
+        try {
+            byte[] prediction = ((PredictingService) service).predict(inVersion(effect.operations()));
+            if (prediction == null) {
+                throw new NullPointerException("the service returned null");
+            }
+            if (prediction.length > maxPredictionBytes) {
+                throw new IllegalStateException("a prediction of " + prediction.length
+                        + " bytes exceeds the limit maxPredictionBytes, " + maxPredictionBytes);
+            }
+            return Bytes.copyOf(prediction);
+        } catch (Exception e) {
+            log("could not predict the batch at", effect.sequenceNumber(), e);
+            return Bytes.EMPTY;
+        }
+    }
+
+    public Event.Judged judge(Effect.Judge effect) {
+        boolean accepted = false;
+        try {
+            accepted = ((PredictingService) service)
+                    .accepts(inVersion(effect.operations()), effect.prediction().toArray());
+        } catch (Exception e) {
+            log("could not judge the prediction for", effect.sequenceNumber(), e);
+        }
+        return new Event.Judged(effect.sequenceNumber(), effect.batch(), accepted && !maps.hasFault());
+    }
+
+    // --- states
+
+    /** A snapshot that is still to be written: on any thread, while the service goes on. */
+    public interface PendingSnapshot {
+        /** Makes the service's map durable, before {@link #write}. Throws {@link MapDamagedException} if there is no snapshot. */
+        default void storeMap() throws IOException {}
+
+        /** Throws if the service cannot write its state: a replica without checkpoints cannot go on. */
+        Event.SnapshotTaken write() throws IOException;
+
+        /** To be called on the service's thread once it is written. */
+        default void close() {}
+    }
+
+    /** The state at this moment; throws if the service cannot write it. */
+    public PendingSnapshot takeSnapshot(Effect.TakeSnapshot effect) throws IOException {
+        return states.take(effect, version);
+    }
+
+    /**
+     * Gives the service a state.
+     *
+     * @throws IOException if the service does not accept a state that another replica's service wrote
+     * @throws MapDamagedException if the state's map is damaged or missing
+     */
+    public Event.StateInstalled install(Effect.InstallState effect) throws IOException {
+        requireCodeFor(effect.serviceVersion());
+        states.install(effect, executed);
+        version = effect.serviceVersion();
+        executed = effect.sequenceNumber();
+        return new Event.StateInstalled(executed);
+    }
+}

@@ -1,0 +1,105 @@
+package dev.quorate.core.smr.query;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.request.Replies;
+import dev.quorate.core.wire.Verified;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Reads that are not ordered (Castro and Liskov 1999, section 5.1; Berger, Reiser and Bessani 2021): the service reads
+ * in the last state that it executed, and a stamp says which state that was. The client compares. A replica that may
+ * not answer says so at once, and the client need not wait for it.
+ *
+ * <p>Bounds: {@code W_c} reads under way for each client, and {@link Limits#readBytes()} for all. A client may use as
+ * many bytes as it leaves free, so that there is always some left for the next.
+ */
+final class FastReads {
+    private final boolean enabled;
+    private final int readsPerClient;
+    private final Replies replies;
+    private final Execution execution;
+    private final Effects effects;
+    private final Supplier<Mode> mode;
+    private final long maxBytes;
+    /** The sizes of each client's reads, in the order in which the service gets them. */
+    private final Map<ClientId, Deque<Long>> underWay = new TreeMap<>();
+
+    private long bytes;
+
+    FastReads(ClusterConfig config, Replies replies, Execution execution, Effects effects, Supplier<Mode> mode) {
+        this.enabled = config.fastReads();
+        this.readsPerClient = config.limits().get(Limit.REQUESTS_PER_SESSION);
+        this.maxBytes = config.limits().readBytes();
+        this.replies = replies;
+        this.execution = execution;
+        this.effects = effects;
+        this.mode = mode;
+    }
+
+    void onRead(Verified<Read> received) {
+        Read read = received.message();
+        if (!enabled) {
+            effects.reject(RejectionReason.NOT_PERMITTED, received);
+        } else if (!mayAnswer()) {
+            refuse(read.id());
+        } else if (!begin(read.client(), (long) received.frame().length() + Limits.REQUEST_OVERHEAD)) {
+            effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
+        } else {
+            effects.add(new Effect.Read(read.id(), read.operation()));
+        }
+    }
+
+    /** Counts a read of {@code size} bytes if it fits. Returns whether it does. */
+    private boolean begin(ClientId client, long size) {
+        Deque<Long> own = underWay.getOrDefault(client, new ArrayDeque<>());
+        long ownBytes = own.stream().mapToLong(Long::longValue).sum();
+        if (own.size() >= readsPerClient || ownBytes + size > maxBytes - bytes - size) {
+            return false;
+        }
+        own.add(size);
+        underWay.put(client, own);
+        bytes += size;
+        return true;
+    }
+
+    private void end(ClientId client) {
+        Deque<Long> own = underWay.get(client);
+        bytes -= own.remove();
+        if (own.isEmpty()) {
+            underWay.remove(client);
+        }
+    }
+
+    /** The service has read. Meanwhile the replica may have found out that its state is wrong or old. */
+    void onDone(Event.ReadDone done) {
+        end(done.read().client());
+        if (mayAnswer()) {
+            replies.read(done.read(), done.stamp(), done.result());
+        } else {
+            refuse(done.read());
+        }
+    }
+
+    private boolean mayAnswer() {
+        return mode.get().permits(Mode.Permission.READ);
+    }
+
+    private void refuse(RequestId read) {
+        replies.cannotRead(read, execution.executed());
+    }
+}

@@ -1,0 +1,101 @@
+package dev.quorate.core.smr.query;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.FetchBackup;
+import dev.quorate.core.message.FetchProof;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.checkpoint.Checkpoints;
+import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.request.Replies;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Verified;
+import java.util.function.Supplier;
+
+/** What clients ask without having it ordered: fast reads, proofs, backups and watches. None of it changes the replicated state. */
+public final class Queries {
+    private final FastReads reads;
+    private final ProofSource proofs;
+    private final BackupSource backups;
+    private final HeldWatches watches;
+
+    public Queries(
+            ClusterConfig config,
+            ReplicaId self,
+            Sealer sealer,
+            Replies replies,
+            Execution execution,
+            Checkpoints checkpoints,
+            Effects effects,
+            Supplier<Mode> mode) {
+        reads = new FastReads(config, replies, execution, effects, mode);
+        proofs = new ProofSource(config, self, sealer, checkpoints, effects);
+        backups = new BackupSource(config, self, sealer, checkpoints, execution.checkpointRequests(), effects);
+        watches = new HeldWatches(self, config.limits(), sealer, execution, effects, checkpoints::hasDiverged);
+    }
+
+    /** Handles a message if it is a query. Returns whether it was one. */
+    public boolean receive(Verified<? extends Message> received) {
+        switch (received.message().type()) {
+            case READ -> reads.onRead(received.as(Read.class));
+            case FETCH_PROOF -> proofs.onFetch(received.as(FetchProof.class));
+            case FETCH_BACKUP -> backups.onFetch(received.as(FetchBackup.class));
+            case WATCH -> watches.onWatch(received.as(Watch.class));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The service or its map has answered. Other events are ignored. */
+    public void onAnswer(Event event) {
+        if (event instanceof Event.ReadDone read) {
+            reads.onDone(read);
+        } else if (event instanceof Event.ProofMade made) {
+            proofs.onMade(made);
+        } else if (event instanceof Event.NodesRead read && read.request() instanceof FetchBackup fetch) {
+            backups.onRead(fetch, read.content());
+        } else if (event instanceof Event.ChangesRead read) {
+            watches.onRead(read);
+        }
+    }
+
+    /** The replica begins with this memory. */
+    public void recall(Event.Recovered memory) {
+        proofs.recall(memory.handovers());
+        backups.recall(memory.handovers());
+    }
+
+    /** The service has finished a batch. */
+    public void onExecuted(Event.Executed executed) {
+        watches.onExecuted(executed.sequenceNumber(), executed.changed());
+    }
+
+    /** The service has got another state. */
+    public void onInstalled() {
+        watches.onInstalled();
+    }
+
+    /** A checkpoint has become stable, or its state was written. */
+    public void onCheckpoint() {
+        proofs.serve();
+    }
+
+    /** After every event. */
+    public void update() {
+        backups.update();
+    }
+
+    /** A status interval has passed. */
+    public void onTick() {
+        watches.onTick();
+        proofs.onTick();
+        backups.onTick();
+    }
+}

@@ -1,0 +1,141 @@
+package dev.quorate.operator.backup;
+
+import dev.quorate.core.Backup;
+import dev.quorate.core.BackupListener;
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Fingerprint;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.Versions;
+import dev.quorate.core.backup.BackupHead;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.Progress;
+import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.cli.WrongAnswers;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code backup}. */
+@Command(
+        name = "backup",
+        description = {
+            "Write the cluster's whole state to a file that anybody can verify.",
+            "It has every write that was acknowledged before the command began, and the *.properties in DIR.",
+            "FILE appears only when it is complete and verified. It is not encrypted, and only you may read it."
+        })
+public final class BackupCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ClientKey key;
+
+    @Parameters(index = "1", paramLabel = "FILE", description = "The file to write. It must not exist.")
+    private Path file;
+
+    @Mixin
+    private StoppedStores stores;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ClusterConfig config = key.config(spec);
+        SortedMap<String, Bytes> settings = settings();
+        if (stores.isWanted()) {
+            return stores.backUp(spec, new ClusterFolder(key.path()), settings, file);
+        }
+        Progress progress = new Progress(spec);
+        Backup backup;
+        try {
+            backup = fromRunningCluster(config, settings, progress);
+        } finally {
+            progress.end();
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("Wrote and verified " + Text.quote(file) + ".");
+        BackupSummary.print(out, backup);
+        return 0;
+    }
+
+    private SortedMap<String, Bytes> settings() throws IOException {
+        SortedMap<String, Bytes> settings = Fingerprint.settings(key.path());
+        try {
+            BackupHead.requireFit(settings);
+        } catch (IllegalArgumentException e) {
+            throw CliException.mistake(
+                    e.getMessage() + ": rename or move the other *.properties in " + Text.quote(key.path()), e);
+        }
+        return settings;
+    }
+
+    private Backup fromRunningCluster(ClusterConfig config, SortedMap<String, Bytes> settings, Progress progress)
+            throws IOException, InterruptedException {
+        try (BftClient bft = key.connect(config)) {
+            try {
+                return bft.backUp(file, settings, listener(progress));
+            } catch (InvocationException e) {
+                throw CliException.failure(
+                        "no backup was written: " + explain(e, bft.cluster(), key.client(config)), e);
+            } finally {
+                new WrongAnswers().warn(spec, bft);
+            }
+        } catch (FileSystemException e) {
+            throw e; // It names its file, and the user has to choose another.
+        } catch (IOException e) {
+            throw CliException.failure(
+                    "no backup was written to " + Text.quote(file) + ": " + PrivateFiles.explain(e), e);
+        }
+    }
+
+    private String explain(InvocationException failure, ClusterConfig config, int number) {
+        String program = Program.of(spec).startedAs();
+        String folder = Text.quote(key.path());
+        boolean lacksRight = config.versions().has(Versions.Feature.BACKUPS)
+                && config.clientNumbered(number)
+                        .filter(client -> !client.mayBackUp())
+                        .isPresent();
+        if (failure.reason() == InvocationException.Reason.REFUSED && lacksRight) {
+            return "client " + number + " may not back up. Choose another with --client, or grant the right: " + program
+                    + " clients backup " + folder + " " + number;
+        }
+        return failure.reason() == InvocationException.Reason.TIMEOUT
+                ? "too few replicas answer; check with: " + program + " status " + folder
+                        + ". If they have been stopped, add --stores"
+                : failure.getMessage();
+    }
+
+    private BackupListener listener(Progress progress) {
+        Consumer<String> nowAndThen = progress.throttled();
+        return new BackupListener() {
+            @Override
+            public void onProgress(long bytes, long expectedBytes) {
+                nowAndThen.accept("fetched " + (bytes >> 20) + " of about " + (expectedBytes >> 20) + " MiB");
+            }
+
+            @Override
+            public void onRetry(String reason) {
+                progress.end();
+                spec.commandLine().getErr().println("starting over: " + reason);
+            }
+
+            @Override
+            public void onVerifying() {
+                progress.say("verifying the file");
+            }
+        };
+    }
+}

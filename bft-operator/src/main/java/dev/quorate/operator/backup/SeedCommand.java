@@ -1,0 +1,58 @@
+package dev.quorate.operator.backup;
+
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Restore;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.Progress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code seed}. */
+@Command(
+        name = "seed",
+        description = {
+            "Put a backup into the empty store of a replica, so that it fetches only what has changed since.",
+            "The replica is about to be added, or has lost its disk. In that case it still rejoins."
+        })
+public final class SeedCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "The replica's folder, with the current cluster.yaml.")
+    private Path path;
+
+    @Parameters(index = "1", paramLabel = "ID", description = "The number that the replica has, or will get.")
+    private int id;
+
+    @Parameters(index = "2", paramLabel = "FILE", description = "A backup of the same cluster.")
+    private Path file;
+
+    @Override
+    public Integer call() throws IOException {
+        if (id < 0) {
+            throw CliException.mistake("a replica's number is never negative");
+        }
+        Program.of(spec).config(path);
+        ClusterFolder folder = new ClusterFolder(path);
+        Progress progress = new Progress(spec);
+        SequenceNumber at;
+        try {
+            at = Restore.seed(folder, id, file, progress.throttled());
+        } finally {
+            progress.end();
+        }
+        spec.commandLine()
+                .getOut()
+                .printf(
+                        "%s has the state at position %d. The replica fetches the rest when it starts.%n",
+                        folder.storeDirectory(id), at.value());
+        return 0;
+    }
+}

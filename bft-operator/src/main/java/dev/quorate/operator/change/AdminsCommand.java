@@ -1,0 +1,157 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.Administrators;
+import dev.quorate.core.Card;
+import dev.quorate.core.Card.Role;
+import dev.quorate.core.ClientId;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.HexBytes;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code admins}: other administrators for a running cluster. */
+@Command(
+        name = "admins",
+        description = {
+            "Add or remove administrators of a running cluster, or replace all of them with new keys.",
+            "In a cluster without administrators, a quorum of the replicas' keys signs this change, each on its own machine with '${ROOT-COMMAND-NAME} sign'."
+        })
+public final class AdminsCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ChangeOptions.Risky options;
+
+    @Option(
+            names = "--admins",
+            paramLabel = "K",
+            description =
+                    "How many administrators there will be (default: one for each --key). Required to replace several without --key.")
+    private Integer admins;
+
+    @Option(
+            names = "--key",
+            paramLabel = "HEX",
+            converter = HexBytes.class,
+            description = "The public part of a key that '${ROOT-COMMAND-NAME} keys new admin-N.key' made on an"
+                    + " administrator's machine; repeat it for each. The other keys are made here.")
+    private List<Bytes> madeElsewhere = List.of();
+
+    @Option(
+            names = "--add",
+            paramLabel = "CARD",
+            description = "Admit this card, and keep the other administrators; repeat it for each.")
+    private List<Path> added = List.of();
+
+    @Option(
+            names = "--remove",
+            paramLabel = "N",
+            description =
+                    "Remove the administrator that '${ROOT-COMMAND-NAME} fingerprint' shows with this number, and keep the others; repeat it for each.")
+    private List<Integer> removed = List.of();
+
+    @Option(
+            names = "--threshold",
+            paramLabel = "M",
+            description =
+                    "How many have to sign a change. Required with --add and --remove; otherwise the default is 1.")
+    private Integer threshold;
+
+    @Option(names = "--keep", description = "Keep all administrators, and change only the threshold.")
+    private boolean keep;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (keep || !added.isEmpty() || !removed.isEmpty()) {
+            amend();
+        } else {
+            replaceAll();
+        }
+        return 0;
+    }
+
+    private void amend() throws IOException, InterruptedException {
+        if (threshold == null || admins != null || !madeElsewhere.isEmpty()) {
+            throw CliException.mistake(
+                    "--add, --remove and --keep need --threshold, and do not go with --admins or --key");
+        }
+        options.carryOut(spec, pending -> {
+            List<PublicKey> keys = remaining(pending.inForce().administrators().keys());
+            int client = pending.newClientNumber(true);
+            for (Path file : added) {
+                Card card = Admission.load(file, pending, Role.ADMIN);
+                keys.add(Admission.administrator(pending, card));
+                if (card.key(Role.CLIENT).isPresent()) {
+                    pending.change()
+                            .addClient(new ClientId(client++), card.keys().get(Role.CLIENT));
+                }
+            }
+            CliException.requireRange("--threshold", threshold, 1, keys.size());
+            pending.change().administrators(threshold, keys);
+        });
+    }
+
+    private List<PublicKey> remaining(List<PublicKey> current) {
+        List<PublicKey> keys = new ArrayList<>(current);
+        for (int number : removed) {
+            if (number < 0 || number >= current.size()) {
+                throw CliException.mistake(
+                        "there is no administrator " + number + "; the cluster has " + current.size() + ", from 0");
+            }
+            keys.remove(current.get(number));
+        }
+        return keys;
+    }
+
+    private void replaceAll() throws IOException, InterruptedException {
+        int count = admins != null ? admins : Math.max(1, madeElsewhere.size());
+        if (count < Math.max(1, madeElsewhere.size()) || count > Administrators.MAX_KEYS) {
+            throw CliException.mistake(
+                    "--admins has to be from 1 to " + Administrators.MAX_KEYS + ", and count each --key");
+        }
+        int needed = threshold == null ? 1 : threshold;
+        CliException.requireRange("--threshold", needed, 1, count);
+        options.carryOut(spec, pending -> {
+            requireIntent(pending.inForce().administrators());
+            pending.change().administrators(needed, keys(pending, count));
+        });
+    }
+
+    /** Without options, other commands only show something. This one would hand the cluster to a single key. */
+    private void requireIntent(Administrators current) {
+        if (admins == null && madeElsewhere.isEmpty() && current.keys().size() > 1) {
+            throw CliException.mistake("nothing has been changed: this would replace all "
+                    + current.keys().size() + " administrators with one new key. To do that, add --admins 1."
+                    + " To change only the threshold, add --keep. To see them, run: "
+                    + Program.of(spec).startedAs() + " fingerprint "
+                    + Text.quote(options.folder().path()));
+        }
+    }
+
+    private List<PublicKey> keys(PendingChange pending, int count) throws IOException {
+        List<PublicKey> keys = new ArrayList<>();
+        for (Bytes key : madeElsewhere) {
+            keys.add(new PublicKey(pending.inForce().signatureScheme(), key));
+        }
+        while (keys.size() < count) {
+            Path file = pending.folder().newAdministratorKey();
+            keys.add(pending.newKey(file, null));
+            spec.commandLine().getOut().println("a new administrator's key: " + file);
+        }
+        spec.commandLine().getOut().println("all earlier keys stop counting");
+        return keys;
+    }
+}

@@ -1,0 +1,31 @@
+package dev.quorate.operator.change;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code apply}: a change that enough administrators have signed. */
+@Command(
+        name = "apply",
+        description = "Carry out a change that administrators have signed with '${ROOT-COMMAND-NAME} sign'.")
+public final class ApplyCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ChangeOptions.Risky options;
+
+    @Parameters(index = "1", paramLabel = "FILE", description = "The signed change.")
+    private Path file;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        options.carryOut(spec, new ChangeFile(file));
+        return 0;
+    }
+}

@@ -1,0 +1,140 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.Card.Role;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.FolderToShow;
+import dev.quorate.operator.cli.HexBytes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code clients}: who may use a cluster. */
+@Command(
+        name = "clients",
+        description = "Show who may use a cluster, or change that while it runs.",
+        subcommands = {ClientsCommand.Add.class, ClientsCommand.Revoke.class, ClientsCommand.BackupRight.class})
+public final class ClientsCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private FolderToShow shown;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        PrintWriter out = spec.commandLine().getOut();
+        for (ClientInfo client : shown.inForce(spec).clients()) {
+            out.printf(
+                    "client %-5d key %s%s%n",
+                    client.id().value(), client.key().encoded().toHex(), client.mayBackUp() ? "  may back up" : "");
+        }
+        return 0;
+    }
+
+    /** {@code clients add}. */
+    @Command(name = "add", description = "Admit a new client, or several at once.")
+    static final class Add implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(
+                index = "1..*",
+                paramLabel = "N",
+                description = "The number of each new client (default: the next one that is free).")
+        private List<Integer> numbers = List.of();
+
+        @Option(
+                names = "--key",
+                paramLabel = "HEX",
+                converter = HexBytes.class,
+                description =
+                        "The public part of its key, if '${ROOT-COMMAND-NAME} keys new' made that on its machine.")
+        private Bytes key;
+
+        @Mixin
+        private Admission admission;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            if (admission.hasCard()) {
+                if (key != null || !numbers.isEmpty()) {
+                    throw CliException.mistake("--card does not go with --key or a number");
+                }
+                options.carryOut(spec, pending -> admission.admit(pending, Role.CLIENT));
+                return 0;
+            }
+            if (key != null && numbers.size() > 1) {
+                throw CliException.mistake("--key is for one client");
+            }
+            options.carryOut(spec, pending -> {
+                for (int number : numbers.isEmpty() ? List.of(pending.newClientNumber(key == null)) : numbers) {
+                    if (pending.inForce().clientNumbered(number).isPresent()) {
+                        throw CliException.mistake("there is a client " + number + " already");
+                    }
+                    pending.change()
+                            .addClient(
+                                    new ClientId(number),
+                                    pending.newKey(pending.folder().clientKey(number), key));
+                }
+            });
+            return 0;
+        }
+    }
+
+    /** {@code clients backup}. */
+    @Command(
+            name = "backup",
+            description = "Allow a client to take backups. It can then read all of the cluster's data.")
+    static final class BackupRight implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The client's number.")
+        private int number;
+
+        @Option(names = "--revoke", description = "Take the right away instead.")
+        private boolean revoke;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            options.carryOut(spec, pending -> pending.change().mayBackUp(new ClientId(number), !revoke));
+            return 0;
+        }
+    }
+
+    /** {@code clients revoke}. */
+    @Command(name = "revoke", description = "Refuse clients from now on, for example because a key was stolen.")
+    static final class Revoke implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "N", description = "The number of each client.")
+        private List<Integer> numbers;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            options.carryOut(
+                    spec, pending -> numbers.forEach(number -> pending.change().removeClient(new ClientId(number))));
+            return 0;
+        }
+    }
+}

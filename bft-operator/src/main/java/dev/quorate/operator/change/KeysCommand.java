@@ -1,0 +1,114 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.operator.usig.UsigClaim;
+import dev.quorate.operator.usig.UsigOptions;
+import dev.quorate.usig.UsigIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code keys}: other keys for replicas and clients. */
+@Command(
+        name = "keys",
+        description = "Make keys, and give the members of a running cluster other ones.",
+        subcommands = {KeysCommand.New.class, KeysCommand.NewUsig.class, RotateCommand.class})
+public final class KeysCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "a command is missing");
+    }
+
+    /** {@code keys new}. */
+    @Command(
+            name = "new",
+            description = {
+                "Make a key, and show its public part, which another machine may know.",
+                "FILE is replica-N.key, client-N.key or admin-N.key for a new member; for one that gets another key, the same with "
+                        + ".next at the end."
+            })
+    static final class New implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters(paramLabel = "FILE", description = "A file that is not there yet.")
+        private Path file;
+
+        @Override
+        public Integer call() throws IOException {
+            if (Files.isRegularFile(file)) {
+                makeRoom();
+            }
+            spec.commandLine()
+                    .getOut()
+                    .println(ClusterFolder.newKey(file).encoded().toHex());
+            return 0;
+        }
+
+        /** A client that was idle during its rotation still has the key in force under the name of the next one. */
+        private void makeRoom() throws IOException {
+            ClusterFolder folder = new ClusterFolder(file.toAbsolutePath().getParent());
+            if (Files.exists(folder.configFile())) {
+                folder.keep(folder.config());
+            }
+            if (Files.exists(file)) {
+                throw CliException.mistake(Text.quote(file) + " exists already, and a key is never overwritten."
+                        + " Delete it only if neither the cluster nor a waiting change has that key");
+            }
+        }
+    }
+
+    /** {@code keys usig}. */
+    @Command(
+            name = "usig",
+            description = {
+                "Make a trusted counter, and show its identity, which another machine may know.",
+                "For a replica that joins a cluster of minbft, or whose cluster goes on with that. DIR is its own"
+                        + " folder."
+            })
+    static final class NewUsig implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "A folder with the current cluster.yaml.")
+        private Path path;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        private int number;
+
+        @Mixin
+        private UsigOptions usigs;
+
+        @Override
+        public Integer call() throws IOException {
+            ClusterFolder folder = new ClusterFolder(path);
+            ClusterConfig config = folder.config();
+            if (config.usig().isPresent() && config.replicaNumbered(number).isPresent()) {
+                throw CliException.mistake("replica " + number + " has a trusted counter, which must not be replaced");
+            }
+            UsigChoice choice = usigs.choiceIn(config);
+            UsigIdentity made = NewUsigs.make(folder, config, number, choice);
+            if (choice.find().enrolment().isPresent()) {
+                Path evidence = UsigClaim.writeEvidence(folder, config, number, made, choice);
+                // Standard output has only the identity, for scripts.
+                spec.commandLine().getErr().printf("Send %s to the other parties, for 'usig challenge'.%n", evidence);
+            }
+            spec.commandLine().getOut().println(made.encode().toHex());
+            return 0;
+        }
+    }
+}

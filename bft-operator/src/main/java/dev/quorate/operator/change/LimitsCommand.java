@@ -1,0 +1,73 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.FolderToShow;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code limits}: what bounds a cluster. */
+@Command(
+        name = "limits",
+        description = "Show the limits and periods of a cluster, or change them while it runs.",
+        subcommands = LimitsCommand.Set.class)
+public final class LimitsCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private FolderToShow shown;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Limits limits = shown.inForce(spec).limits();
+        for (Limit limit : Limit.values()) {
+            spec.commandLine()
+                    .getOut()
+                    .printf(
+                            "%-24s %10d %-8s %s%n",
+                            limit.configName(), limits.get(limit), limit.unit(), limit.meaning());
+        }
+        return 0;
+    }
+
+    /** {@code limits set}. */
+    @Command(name = "set", description = "Change limits, several at once if they depend on each other.")
+    static final class Set implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "NAME=VALUE",
+                description = "A limit as '${ROOT-COMMAND-NAME} limits DIR' shows it, and its new value.")
+        private Map<String, Integer> values;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            options.carryOut(
+                    spec,
+                    pending -> values.forEach((name, value) -> pending.change().limit(named(name), value)));
+            return 0;
+        }
+
+        private static Limit named(String name) {
+            return Arrays.stream(Limit.values())
+                    .filter(limit -> limit.configName().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> CliException.mistake("there is no limit " + name));
+        }
+    }
+}

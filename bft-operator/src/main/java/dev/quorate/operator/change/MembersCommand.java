@@ -1,0 +1,220 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.Address;
+import dev.quorate.core.ChangeText;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.UsigConfig;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.operator.cli.AddressArgument;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ClusterSummary;
+import dev.quorate.operator.cli.FolderToShow;
+import dev.quorate.operator.cli.HexBytes;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigIdentity;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code members}: which replicas a cluster has, and other ones while it runs. */
+@Command(
+        name = "members",
+        description = {
+            "Show the replicas of a cluster, or change them while it runs.",
+            "A replica keeps its number for as long as it is a member. Its files are named after this number, and you"
+                    + " start it by this number."
+        },
+        subcommands = {
+            MembersCommand.Add.class,
+            MembersCommand.Remove.class,
+            MembersCommand.Replace.class,
+            MembersCommand.Move.class,
+            MembersCommand.NewUsig.class
+        })
+public final class MembersCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private FolderToShow shown;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ClusterConfig config = shown.inForce(spec);
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(ClusterSummary.line(config));
+        for (ReplicaInfo replica : config.replicas()) {
+            out.printf(
+                    "replica %-4d %-24s key %s%n",
+                    replica.number(),
+                    ChangeText.address(replica),
+                    replica.key().encoded().toHex());
+        }
+        out.printf("A change needs %s.%n", ChangeText.signatures(config));
+        return 0;
+    }
+
+    /** {@code members add}. */
+    @Command(name = "add", description = "Add a replica. It starts with the current cluster.yaml, and gets the state.")
+    static final class Add implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "ADDRESS",
+                converter = AddressArgument.class,
+                description = Newcomer.ADDRESS)
+        private Address address;
+
+        @Mixin
+        private Newcomer newcomer;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            newcomer.join(spec, options, address, Optional.empty());
+            return 0;
+        }
+    }
+
+    /** {@code members remove}. */
+    @Command(name = "remove", description = "Remove a replica. It stops by itself after a few seconds.")
+    static final class Remove implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        private int number;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            options.carryOut(spec, pending -> pending.change().removeReplica(pending.idOf(number)));
+            return 0;
+        }
+    }
+
+    /** {@code members replace}. */
+    @Command(
+            name = "replace",
+            description = "Put another machine in the place of a replica, which may be broken or lost.")
+    static final class Replace implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions.Risky options;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica that leaves.")
+        private int leaving;
+
+        @Parameters(
+                index = "2",
+                arity = "0..1",
+                paramLabel = "ADDRESS",
+                converter = AddressArgument.class,
+                description = Newcomer.ADDRESS)
+        private Address address;
+
+        @Mixin
+        private Newcomer newcomer;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            newcomer.join(spec, options, address, Optional.of(leaving));
+            return 0;
+        }
+    }
+
+    /** {@code members usig}. */
+    @Command(
+            name = "usig",
+            description =
+                    "Accept a new trusted counter for a replica that has lost its own, and cannot make one that the others trust.")
+    static final class NewUsig implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        private int number;
+
+        @Parameters(
+                index = "2",
+                paramLabel = "HEX",
+                converter = HexBytes.class,
+                description = "The identity of the new counter, such as 'usig-isolated init --epoch' prints it.")
+        private Bytes encoded;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            options.carryOut(spec, pending -> {
+                UsigConfig usigs = pending.inForce()
+                        .usig()
+                        .orElseThrow(() -> CliException.mistake("pbft has no trusted counters"));
+                long generation = usigs.identity(pending.idOf(number)).epoch();
+                UsigIdentity identity = UsigIdentity.decode(encoded);
+                if (identity.epoch() <= generation) {
+                    throw CliException.mistake("the new counter needs a generation above " + generation + ", not "
+                            + identity.epoch() + "; make it with --epoch " + (generation + 1));
+                }
+                // One that the other replicas cannot verify would stop them.
+                UsigChoice.of(usigs)
+                        .find()
+                        .verifier(new UsigContext(pending.folder().usigDirectory(number), usigs.settings()), identity);
+                pending.change().usig(number, identity);
+            });
+            return 0;
+        }
+    }
+
+    /** {@code members move}. */
+    @Command(
+            name = "move",
+            description = {
+                "Tell everybody that a replica has another address.",
+                "It listens there from then on. To take it to another machine, stop it, copy all of its files, change"
+                        + " the address, and start it there. Never start it on both."
+            })
+    static final class Move implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions.Risky options;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        private int number;
+
+        @Parameters(
+                index = "2",
+                paramLabel = "ADDRESS",
+                converter = AddressArgument.class,
+                description = AddressArgument.DESCRIPTION)
+        private Address address;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            options.carryOut(
+                    spec,
+                    pending -> pending.change().moveReplica(pending.idOf(number), address.host(), address.port()));
+            return 0;
+        }
+    }
+}

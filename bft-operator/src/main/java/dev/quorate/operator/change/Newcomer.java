@@ -1,0 +1,133 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.Address;
+import dev.quorate.core.Card;
+import dev.quorate.core.Card.Role;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.backup.Seeding;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.operator.cli.AddressArgument;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.HexBytes;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.usig.UsigIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** A replica that joins a running cluster: by its card, or with files that the command makes. */
+final class Newcomer {
+    static final String ADDRESS = AddressArgument.DESCRIPTION + " Leave it out with --card.";
+
+    @Mixin
+    private Admission admission;
+
+    @Option(
+            names = "--key",
+            paramLabel = "HEX",
+            converter = HexBytes.class,
+            description = "The public part of its key, if '${ROOT-COMMAND-NAME} keys new' made that on its machine.")
+    private Bytes key;
+
+    @Option(
+            names = "--identity",
+            paramLabel = "HEX",
+            converter = HexBytes.class,
+            description = "With minbft: what '${ROOT-COMMAND-NAME} keys usig' has shown on its machine.")
+    private Bytes usig;
+
+    private int number;
+
+    /**
+     * Makes the change, and says how to start the replica.
+     *
+     * @param address null if a card has it
+     * @param leaving the number of the replica that it replaces, if any
+     */
+    void join(CommandSpec spec, ChangeOptions options, Address address, Optional<Integer> leaving)
+            throws IOException, InterruptedException {
+        if (admission.hasCard() == (address != null) || (admission.hasCard() && (key != null || usig != null))) {
+            throw CliException.mistake("give either --card, or an ADDRESS with or without --key and --identity");
+        }
+        ClusterConfig next = options.carryOut(spec, pending -> {
+            Optional<ReplicaId> place = leaving.map(pending::idOf);
+            number = newNumber(pending.folder(), pending.inForce(), key == null);
+            if (admission.hasCard()) {
+                Card card = admission.admit(pending, Role.REPLICA);
+                Admission.admitUsig(pending, card, number);
+                add(pending, place, card.address().orElseThrow(), card.keys().get(Role.REPLICA));
+            } else {
+                add(pending, place, address, makeFiles(pending));
+            }
+        });
+        if (next.replicaNumbered(number).isPresent()) {
+            Program program = Program.of(spec);
+            Optional<String> start = admission.hasCard()
+                    ? Optional.of(program.joinCommand() + " DIR --fingerprint FINGERPRINT")
+                    : program.startCommand(options.folder().path(), number);
+            spec.commandLine()
+                    .getOut()
+                    .println("Start it with this cluster.yaml"
+                            + start.map(": "::concat).orElse(""));
+        }
+    }
+
+    private void add(PendingChange pending, Optional<ReplicaId> place, Address at, PublicKey its) {
+        if (place.isPresent()) {
+            pending.change().replaceReplica(place.get(), number, at.host(), at.port(), its);
+        } else {
+            pending.change().addReplica(number, at.host(), at.port(), its);
+        }
+    }
+
+    /** The number of a replica that was never there, also if the files of one that was removed are still here. */
+    private static int newNumber(ClusterFolder folder, ClusterConfig inForce, boolean avoidsKeys) throws IOException {
+        int number =
+                inForce.replicas().stream().mapToInt(ReplicaInfo::number).max().orElse(-1) + 1;
+        while ((avoidsKeys && Files.exists(folder.replicaKey(number))) || hasUsedStore(folder, number)) {
+            number++;
+        }
+        return number;
+    }
+
+    /** A seeded store waits for the new replica. */
+    private static boolean hasUsedStore(ClusterFolder folder, int number) throws IOException {
+        Path store = folder.storeDirectory(number);
+        return Files.exists(store) && !Seeding.isSeeded(store);
+    }
+
+    /** Makes what was not made elsewhere, and returns the replica's key. */
+    private PublicKey makeFiles(PendingChange pending) throws IOException, InterruptedException {
+        PublicKey made = pending.newKey(pending.folder().replicaKey(number), key);
+        if (key == null) {
+            pending.folder().neverStarted(number);
+            pending.made().add(pending.folder().firstStart(number));
+        }
+        if (pending.inForce().usig().isPresent()) {
+            addUsig(pending, UsigChoice.of(pending.inForce().usig().get()));
+        }
+        return made;
+    }
+
+    private void addUsig(PendingChange pending, UsigChoice choice) throws IOException, InterruptedException {
+        if (usig != null) {
+            pending.change().usig(number, UsigIdentity.decode(usig));
+        } else if (key == null) {
+            choice.requireNoDevice("Run 'card --protocol minbft --usig " + choice.provider()
+                    + "' there, and admit the card with --card");
+            NewUsigs.make(pending, number, choice);
+        } else {
+            throw CliException.mistake("replica " + number + " needs a trusted counter, too: make it where its key"
+                    + " is, with 'keys usig', and give what that shows with --identity");
+        }
+    }
+}

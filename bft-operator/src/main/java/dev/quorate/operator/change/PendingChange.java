@@ -1,0 +1,90 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.operator.cli.Waiting;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A change that is being made.
+ *
+ * @param answers of the replicas that run
+ * @param made files and folders that are of no use if nothing comes of it
+ * @param provenKeys keys that are not in the folder, but have signed a card
+ */
+record PendingChange(
+        ClusterFolder folder,
+        ClusterConfig inForce,
+        Map<ReplicaId, ReplicaStatus> answers,
+        ClusterChange change,
+        List<Path> made,
+        Set<PublicKey> provenKeys,
+        Waiting waiting) {
+    /** The id of the replica with that number. */
+    ReplicaId idOf(int number) {
+        return ClusterFolder.replica(inForce, number).id();
+    }
+
+    /** Whether a replica would find what is made for it here. Its key does not show that: it may be a mere copy. */
+    boolean runsHere(int replica) {
+        return Files.exists(folder.storeDirectory(replica));
+    }
+
+    /**
+     * The number of a new client.
+     *
+     * @param avoidsFiles whether to skip the numbers of key files in the folder, which revoked clients may have left
+     */
+    int newClientNumber(boolean avoidsFiles) throws IOException {
+        int number = inForce.clients().stream()
+                        .mapToInt(client -> client.id().value())
+                        .max()
+                        .orElse(-1)
+                + 1;
+        while (avoidsFiles && PrivateFiles.exists(folder.clientKey(number))) {
+            number++;
+        }
+        return number;
+    }
+
+    /** Makes a key in that file, and returns its public part; or that which was made elsewhere, if it is given. */
+    PublicKey newKey(Path file, Bytes madeElsewhere) throws IOException {
+        if (madeElsewhere != null) {
+            return new PublicKey(inForce.signatureScheme(), madeElsewhere);
+        }
+        PublicKey key = ClusterFolder.newKey(file, inForce.signatureScheme());
+        made.add(file);
+        return key;
+    }
+
+    /** Nothing comes of it: deletes what was made. */
+    void discard() {
+        try {
+            for (Path each : made) {
+                if (Files.isDirectory(each)) {
+                    try (Stream<Path> contents = Files.list(each)) {
+                        for (Path file : contents.toList()) {
+                            Files.delete(file);
+                        }
+                    }
+                }
+                Files.deleteIfExists(each);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

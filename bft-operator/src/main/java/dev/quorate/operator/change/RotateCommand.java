@@ -1,0 +1,217 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.SignedChange;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.HexBytes;
+import dev.quorate.operator.cli.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code keys rotate}. */
+@Command(
+        name = "rotate",
+        description = {
+            "Give replicas and clients other keys. An old key stops working as soon as its new one is in force.",
+            "Replicas and clients find their new keys in their folders, and go on.",
+            "So that the cluster stays fast, this takes several steps: the clients in up to "
+                    + RotateCommand.CLIENT_STEPS
+                    + " groups, then f replicas at a time. If others have to sign, too, all get their keys at once."
+        })
+final class RotateCommand implements Callable<Integer> {
+    /** Few, because absent members can follow only a limited number of changes. */
+    static final int CLIENT_STEPS = 4;
+
+    /** So many clients connect anew without holding anybody up. */
+    private static final int FEW_CLIENTS = 4;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ChangeOptions.Risky options;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "WHOSE",
+            description = "replica-N, client-N, or all for all replicas and clients.")
+    private List<String> names;
+
+    @Option(
+            names = "--key",
+            paramLabel = "HEX",
+            converter = HexBytes.class,
+            description = "The public part of the new key, if '${ROOT-COMMAND-NAME} keys new' made that on the member's"
+                    + " machine.")
+    private Bytes key;
+
+    /** Who still has the old key, step by step; null before the first step. */
+    private Deque<List<Member>> steps;
+
+    private record Member(boolean isReplica, int number) {
+        static Member parse(String name) {
+            if (!name.matches("(replica|client)-\\d{1,9}")) {
+                throw CliException.mistake("'" + name + "' is not replica-N, client-N or all");
+            }
+            return new Member(name.startsWith("replica"), Integer.parseInt(name.substring(name.indexOf('-') + 1)));
+        }
+
+        String name() {
+            return (isReplica ? "replica-" : "client-") + number;
+        }
+
+        Path file(ClusterFolder folder) {
+            return isReplica ? folder.replicaKey(number) : folder.clientKey(number);
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (key != null && (names.size() > 1 || names.get(0).equals("all"))) {
+            throw CliException.mistake("--key is for one member");
+        }
+        do {
+            try {
+                options.carryOut(spec, this::planStep);
+            } catch (CliException | InvocationException e) {
+                sayWhoIsLeft();
+                throw e;
+            }
+        } while (!steps.isEmpty());
+        return 0;
+    }
+
+    private void sayWhoIsLeft() {
+        if (steps != null && !steps.isEmpty()) {
+            String left = steps.stream().flatMap(List::stream).map(Member::name).collect(Collectors.joining(" "));
+            spec.commandLine().getOut().println("stopped; these were not tried, and keep their keys: " + left);
+        }
+    }
+
+    private void planStep(PendingChange pending) throws IOException {
+        if (steps == null) {
+            ClusterConfig inForce = pending.inForce();
+            boolean signsAlone = pending.folder().signers(inForce).size() >= SignedChange.needed(inForce);
+            steps = new ArrayDeque<>(signsAlone ? inSteps(members(pending), inForce.f()) : List.of(members(pending)));
+        }
+        for (Member member : steps.remove()) {
+            rotate(pending, member);
+        }
+    }
+
+    /**
+     * A member with another key has to connect anew. Meanwhile a quorum is to stay connected, and the replicas are not to be busy
+     * with all handshakes at once.
+     */
+    private static List<List<Member>> inSteps(List<Member> members, int f) {
+        Map<Boolean, List<Member>> byKind = members.stream().collect(Collectors.partitioningBy(Member::isReplica));
+        List<Member> clients = byKind.get(false);
+        List<List<Member>> all =
+                groups(clients, Math.max(FEW_CLIENTS, (clients.size() + CLIENT_STEPS - 1) / CLIENT_STEPS));
+        all.addAll(groups(byKind.get(true), Math.max(1, f)));
+        return all;
+    }
+
+    private static List<List<Member>> groups(List<Member> members, int size) {
+        List<List<Member>> groups = new ArrayList<>();
+        for (int from = 0; from < members.size(); from += size) {
+            groups.add(members.subList(from, Math.min(from + size, members.size())));
+        }
+        return groups;
+    }
+
+    /** All that were named. Whatever is wrong with one is found before the first step. */
+    private List<Member> members(PendingChange pending) {
+        List<Member> members = new ArrayList<>();
+        if (names.equals(List.of("all"))) {
+            pending.inForce().replicas().forEach(replica -> members.add(new Member(true, replica.number())));
+            pending.inForce()
+                    .clients()
+                    .forEach(client -> members.add(new Member(false, client.id().value())));
+        } else {
+            names.stream().distinct().map(Member::parse).forEach(members::add);
+        }
+        for (Member member : members) {
+            if (member.isReplica()) {
+                ClusterFolder.replica(pending.inForce(), member.number());
+            } else {
+                client(pending.inForce(), member.number());
+            }
+            if (key == null) {
+                requireHere(pending, member);
+            }
+        }
+        return members;
+    }
+
+    private void requireHere(PendingChange pending, Member member) {
+        Path file = member.file(pending.folder());
+        String advice =
+                "on the member's machine, run '%s keys new DIR/%s.next' with its folder as DIR, and give what it shows with --key"
+                        .formatted(Program.of(spec).startedAs(), file.getFileName());
+        if (!Files.exists(file)) {
+            throw CliException.mistake(file + " is not here: " + advice);
+        }
+        if (member.isReplica() && !pending.runsHere(member.number()) && !options.isForced()) {
+            throw CliException.mistake("replica " + member.number() + " has no store here: " + advice
+                    + "; if it uses this folder all the same, use --force");
+        }
+    }
+
+    private void rotate(PendingChange pending, Member member) throws IOException {
+        Path file = member.file(pending.folder());
+        PublicKey next = nextKey(pending, ClusterFolder.next(file));
+        if (key == null && !options.isForced()) {
+            requireSameOwner(file, ClusterFolder.next(file));
+        }
+        if (member.isReplica()) {
+            pending.change().replicaKey(pending.idOf(member.number()), next);
+        } else {
+            pending.change()
+                    .clientKey(client(pending.inForce(), member.number()).id(), next);
+        }
+    }
+
+    /** Only its owner can read a key. */
+    private static void requireSameOwner(Path old, Path next) throws IOException {
+        UserPrincipal owner = Files.getOwner(old);
+        if (!Files.getOwner(next).equals(owner)) {
+            throw CliException.mistake("nothing has been changed: " + old + " belongs to " + owner.getName()
+                    + ", who could not read the new key; run the command as that user");
+        }
+    }
+
+    /** A key that is there already stays: a change that was interrupted or waits for signatures may need it. */
+    private PublicKey nextKey(PendingChange pending, Path file) throws IOException {
+        if (key != null || !Files.exists(file)) {
+            return pending.newKey(file, key);
+        }
+        spec.commandLine().getOut().println(file + " was made earlier; if somebody may have copied it, rotate again");
+        return ClusterFolder.publicKey(file, pending.inForce().signatureScheme());
+    }
+
+    private static ClientInfo client(ClusterConfig inForce, int number) {
+        return inForce.clientNumbered(number).orElseThrow(() -> CliException.mistake("there is no client " + number));
+    }
+}

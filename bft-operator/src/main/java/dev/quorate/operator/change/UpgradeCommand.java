@@ -1,0 +1,86 @@
+package dev.quorate.operator.change;
+
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Versions;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.FolderToShow;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code upgrade}: the last step of an upgrade, after all replicas have got the new code. */
+@Command(
+        name = "upgrade",
+        description =
+                "Show the level and the service version that are in force, or raise one once all replicas can run it.",
+        subcommands = {UpgradeCommand.Level.class, UpgradeCommand.Service.class})
+public final class UpgradeCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private FolderToShow shown;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Versions versions = shown.inForce(spec).versions();
+        spec.commandLine().getOut().println("level " + versions.level() + ", service version " + versions.service());
+        return 0;
+    }
+
+    /** Raises one version. The operator names the target, so a command that is repeated does not raise it twice. */
+    private abstract static class Raise implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions.Risky options;
+
+        @Parameters(index = "1", paramLabel = "NUMBER", description = "The new one: one more than that in force.")
+        private int target;
+
+        int raise(String name, ToIntFunction<Versions> which, Consumer<ClusterChange> raise)
+                throws IOException, InterruptedException {
+            options.carryOut(spec, pending -> {
+                ClusterConfig inForce = pending.inForce();
+                int now = which.applyAsInt(inForce.versions());
+                if (target != now + 1L) {
+                    throw CliException.mistake("nothing has been changed: the cluster is at " + name + " " + now
+                            + (target == now ? " already" : ", which can only be raised to " + (now + 1L)));
+                }
+                raise.accept(pending.change());
+            });
+            return 0;
+        }
+    }
+
+    /** {@code upgrade level}. */
+    @Command(
+            name = "level",
+            description = "Raise the level of Quorate's formats and rules. Older releases cannot come back afterwards.")
+    static final class Level extends Raise {
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            return raise("level", Versions::level, ClusterChange::raiseLevel);
+        }
+    }
+
+    /** {@code upgrade service}. */
+    @Command(
+            name = "service",
+            description =
+                    "Raise the version of the service, which migrates its state. Older code cannot come back afterwards.")
+    static final class Service extends Raise {
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            return raise("service version", Versions::service, ClusterChange::raiseServiceVersion);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.quorate.operator.cli;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** Which cluster, for commands that show something of its configuration, and have others below them that change it. */
+public final class FolderToShow {
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    // Not required: it must not be given twice where another command follows.
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "DIR",
+            description = "The folder with cluster.yaml and your keys.")
+    private Path path;
+
+    public ClusterConfig inForce(CommandSpec spec) throws IOException, InterruptedException {
+        if (path == null) {
+            throw new ParameterException(spec.commandLine(), "Missing required parameter: 'DIR'");
+        }
+        return inForce(new ClusterFolder(path));
+    }
+
+    /** The configuration in force, if the cluster runs and a client's key is here; else that in the folder. */
+    public static ClusterConfig inForce(ClusterFolder folder) throws IOException, InterruptedException {
+        ClusterConfig known = folder.config();
+        Optional<Integer> here = known.clients().stream()
+                .map(client -> client.id().value())
+                .filter(number -> Files.exists(folder.clientKey(number)))
+                .findFirst();
+        if (here.isEmpty()) {
+            return known;
+        }
+        try (BftClient client = folder.connect(here.get())) {
+            StatusProbe.ask(client, PATIENCE);
+            return client.cluster();
+        }
+    }
+}

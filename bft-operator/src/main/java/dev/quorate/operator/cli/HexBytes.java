@@ -1,0 +1,17 @@
+package dev.quorate.operator.cli;
+
+import dev.quorate.crypto.Bytes;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Bytes on the command line, in hexadecimal digits. */
+public final class HexBytes implements ITypeConverter<Bytes> {
+    @Override
+    public Bytes convert(String text) {
+        try {
+            return Bytes.fromHex(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException("'" + text + "' is not hexadecimal");
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package dev.quorate.operator.found;
+
+import dev.quorate.core.Address;
+import dev.quorate.core.Card;
+import dev.quorate.core.Card.Role;
+import dev.quorate.core.NewCard;
+import dev.quorate.core.Party;
+import dev.quorate.core.Protocol;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.operator.change.OutsideSigner;
+import dev.quorate.operator.cli.AddressArgument;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.HexBytes;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.SignaturesName;
+import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.operator.usig.UsigClaim;
+import dev.quorate.operator.usig.UsigOptions;
+import dev.quorate.usig.UsigIdentity;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code card}: a party's keys, and the public card that names them. */
+@Command(
+        name = "card",
+        description = {
+            "Make a party's keys on its own machine, and a public card that names them.",
+            "'${ROOT-COMMAND-NAME} found' joins the cards of all parties into a cluster. A running cluster admits a"
+                    + " card with 'members add', 'clients add' or 'admins'."
+        })
+public final class CardCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "A folder that is empty or not there yet.")
+    private Path path;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "The party's name, of a-z, 0-9 and hyphens. Replicas are numbered in the order of the names.")
+    private String name;
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "ADDRESS",
+            converter = AddressArgument.class,
+            description = AddressArgument.DESCRIPTION)
+    private Address address;
+
+    @Option(
+            names = "--roles",
+            paramLabel = "ROLE",
+            split = ",",
+            converter = RoleName.class,
+            defaultValue = "replica,client,admin",
+            description = "Which keys to make (default: ${DEFAULT-VALUE}).")
+    private List<Role> roles;
+
+    @Option(
+            names = "--protocol",
+            paramLabel = "NAME",
+            defaultValue = "pbft",
+            converter = ProtocolName.class,
+            description = ProtocolName.DESCRIPTION)
+    private Protocol protocol;
+
+    @Mixin
+    private UsigOptions usigs;
+
+    @Option(
+            names = "--usig-setting",
+            paramLabel = "NAME=VALUE",
+            description = "A setting of the USIG's provider, such as socket=PATH. All parties need the same.")
+    private Map<String, String> usigSettings = Map.of();
+
+    @Option(
+            names = "--identity",
+            paramLabel = "HEX",
+            converter = HexBytes.class,
+            description = "The identity of a new USIG that another program has made, such as 'usig-isolated init'.")
+    private Bytes usigIdentity;
+
+    @Option(names = "--signatures", paramLabel = "NAME", description = SignaturesName.DESCRIPTION)
+    private String signatures = SignatureScheme.DEFAULT;
+
+    @Option(
+            names = "--admin-key",
+            paramLabel = "FILE",
+            description = "The public key of an administrator whose private key stays elsewhere, in PEM. That key has"
+                    + " to sign the card.")
+    private Path administratorKey;
+
+    @Option(
+            names = "--admin-signature",
+            paramLabel = "FILE",
+            description = "Complete the card in DIR with that key's signature of DIR/card.bytes.")
+    private Path administratorSignature;
+
+    @Override
+    public Integer call() throws IOException {
+        Party party = administratorSignature == null ? newCard().create(path) : complete(new Party(path));
+        PrintWriter out = spec.commandLine().getOut();
+        if (Files.exists(party.cardFile())) {
+            out.printf("%s%n", Files.readString(party.cardFile()));
+            out.printf("Send %s to the other parties. The keys in %s are secret.%n", party.cardFile(), path);
+        } else {
+            askForSignature(out, party.card());
+        }
+        party.card()
+                .usig()
+                .flatMap(usig -> UsigChoice.warning(usig.identity().provider()))
+                .ifPresent(out::println);
+        UsigClaim.of(party.card()).ifPresent(claim -> explainEnrolment(out, claim));
+        return 0;
+    }
+
+    private void explainEnrolment(PrintWriter out, UsigClaim claim) {
+        String program = Program.of(spec).startedAs();
+        out.println(
+                claim.evidence().isEmpty()
+                        ? "Warning: the USIG's device has no certificate of its maker, so no other party can verify it."
+                        : "Each other party verifies your USIG with '" + program + " usig challenge'.");
+        out.printf(
+                "The USIG takes up space in its device. Before you delete the folder, run: %s usig remove %s%n",
+                program, Text.quote(path));
+    }
+
+    private NewCard newCard() throws IOException {
+        if (name == null) {
+            throw CliException.mistake("NAME is missing: the party needs a name, such as alpha");
+        }
+        if (roles.contains(Role.REPLICA) != (address != null)) {
+            throw CliException.mistake(
+                    address == null
+                            ? "ADDRESS is missing; for a party without a replica, use --roles client or --roles admin"
+                            : "only a replica has an ADDRESS: leave it out, or add replica to --roles");
+        }
+        NewCard card = NewCard.named(name).signatures(SignaturesName.require(signatures));
+        if (address != null) {
+            card.replica(address);
+        }
+        if (roles.contains(Role.CLIENT)) {
+            card.client();
+        }
+        if (administratorKey != null) {
+            card.administrator(OutsideSigner.publicKey(administratorKey));
+        } else if (roles.contains(Role.ADMIN)) {
+            card.administrator();
+        }
+        addUsig(card);
+        return card;
+    }
+
+    private void addUsig(NewCard card) {
+        Optional<UsigChoice> choice = usigs.choice(protocol);
+        if (choice.isEmpty()) {
+            if (usigIdentity != null || !usigSettings.isEmpty()) {
+                throw CliException.mistake("--identity and --usig-setting go with --protocol minbft");
+            }
+            return;
+        }
+        Map<String, String> settings = new TreeMap<>(choice.get().settings());
+        settings.putAll(usigSettings);
+        if (usigIdentity == null) {
+            card.usig(choice.get().provider(), settings);
+            return;
+        }
+        try {
+            UsigIdentity identity = UsigIdentity.decode(usigIdentity);
+            if (!identity.provider().equals(choice.get().provider())) {
+                throw CliException.mistake("this --identity needs --usig " + identity.provider());
+            }
+            card.usig(new Card.Usig(identity, settings, Bytes.EMPTY));
+        } catch (IllegalArgumentException e) {
+            throw CliException.mistake("--identity: " + e.getMessage(), e);
+        }
+    }
+
+    private void askForSignature(PrintWriter out, Card card) throws IOException {
+        DurableWrite.FOLDER_FILE.replace(bytesToSign(), card.bytesToSign().toArray());
+        out.printf("The card is not complete until the administrator's key has signed it. With OpenSSL:%n");
+        out.printf("  openssl pkeyutl -sign -rawin -inkey KEY -in %s -out SIGNATURE%n", Text.quote(bytesToSign()));
+        out.printf(
+                "  %s card %s --admin-signature SIGNATURE%n", Program.of(spec).startedAs(), Text.quote(path));
+    }
+
+    private Party complete(Party party) throws IOException {
+        if (!party.isWaiting()) {
+            throw CliException.mistake(path + " has no card that waits for a signature; make one with --admin-key");
+        }
+        int length = SignatureScheme.named(party.card().signatureScheme()).signatureLength();
+        party.addAdministratorSignature(OutsideSigner.signature(administratorSignature, length));
+        Files.deleteIfExists(bytesToSign());
+        return party;
+    }
+
+    /** One value of {@code --roles}. */
+    static final class RoleName implements ITypeConverter<Role> {
+        @Override
+        public Role convert(String text) {
+            return Stream.of(Role.values())
+                    .filter(role -> role.toString().equalsIgnoreCase(text.strip()))
+                    .findFirst()
+                    .orElseThrow(() -> new TypeConversionException("'" + text + "' is not replica, client or admin"));
+        }
+    }
+
+    private Path bytesToSign() {
+        return path.resolve("card.bytes");
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quorate.operator.found;
+
+import dev.quorate.core.Card;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Fingerprint;
+import dev.quorate.core.Founding;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ClusterSummary;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.usig.Enrolments;
+import dev.quorate.operator.usig.UsigClaim;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code found}: the configuration of a new cluster, from its parties' cards. A program with service settings extends this. */
+@Command(
+        name = "found",
+        description = {
+            "Join the cards of several parties into the configuration of a new cluster, and show its fingerprint.",
+            "This needs no private key. The same cards and options give the same fingerprint on every machine."
+        })
+public class FoundCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "Where to write cluster.yaml: a new folder, or that of your own card.")
+    private Path path;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "CARD",
+            description = "The file that '${ROOT-COMMAND-NAME} card' wrote for each party, yours included.")
+    private List<Path> files;
+
+    @Option(
+            names = "--threshold",
+            paramLabel = "M",
+            description = "How many administrators have to sign a change (default: more than half).")
+    private Integer threshold;
+
+    @Mixin
+    private NewClusterOptions options;
+
+    @Override
+    public Integer call() throws IOException {
+        requireOwnOptions();
+        List<Card> cards = new ArrayList<>();
+        for (Path file : files) {
+            cards.add(Card.load(file));
+        }
+        Founding founding = Founding.of(cards).fastReads(options.fastReads()).versions(options.versions());
+        if (threshold != null) {
+            founding.threshold(threshold);
+        }
+        requireNoCluster();
+        Program program = Program.of(spec);
+        program.requireSuitable(founding.config(path)); // Nothing is written unless the cards fit together.
+        UsigClaim.requireOwnDevices(UsigClaim.of(cards));
+        Files.createDirectories(path);
+        makeOwnFiles(path);
+        Fingerprint fingerprint = founding.write(path);
+        ClusterConfig config = program.config(path);
+        PrintWriter out = spec.commandLine().getOut();
+        new ClusterSummary(config, path, cards).print(out);
+        new Enrolments(path).report(spec, config);
+        ClusterSummary.sayHowToJoin(out, path, program.joinCommand(), fingerprint);
+        InitCommand.warnIfNoFaultIsTolerated(spec, config);
+        return 0;
+    }
+
+    private void requireNoCluster() throws IOException {
+        if (Files.isRegularFile(path)) {
+            throw CliException.mistake(path + " is a file; name the folder first, and then the cards");
+        }
+        if (PrivateFiles.exists(new ClusterFolder(path).configFile())) {
+            throw CliException.mistake(path + " has a cluster.yaml already; nothing has been changed. Use another"
+                    + " folder, or delete the file if no party has joined with it");
+        }
+    }
+
+    /** Throws if an option that the program adds is wrong. Nothing has been made yet. */
+    protected void requireOwnOptions() {}
+
+    /** Writes the service's settings. The fingerprint covers files whose names end with {@code .properties}. */
+    protected void makeOwnFiles(Path folder) throws IOException {}
+}

@@ -1,0 +1,217 @@
+package dev.quorate.operator.found;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ClusterFolder.Choices;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Versions;
+import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.SignaturesName;
+import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.operator.usig.UsigOptions;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code init}: keys and a configuration for a new cluster. A program whose service has something to add to them extends this.
+ */
+@Command(
+        name = "init",
+        description = {
+            "Make the keys and the configuration of a new cluster on this machine, to try things out.",
+            "Parties that keep their keys to themselves use 'card' and 'found' instead."
+        })
+public class InitCommand implements Callable<Integer> {
+    private static final int MAX_CLIENT_KEYS = 10_000;
+    private static final int MAX_ADMINISTRATORS = 100;
+    private static final int MAX_PORT = 65_535;
+    private static final String HOST = "127.0.0.1";
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "DIR", description = "A folder that is empty or not there yet.")
+    private Path path;
+
+    @Option(
+            names = "--protocol",
+            paramLabel = "NAME",
+            defaultValue = "pbft",
+            converter = ProtocolName.class,
+            description = ProtocolName.DESCRIPTION)
+    private Protocol protocol;
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "How many; f faulty ones are tolerated by 3f+1, with minbft by 2f+1 (default: for f = 1).")
+    private Integer replicas;
+
+    @Mixin
+    private UsigOptions usigs;
+
+    @Option(
+            names = "--clients",
+            paramLabel = "C",
+            defaultValue = "4",
+            description = "How many client keys to make (default: ${DEFAULT-VALUE}).")
+    private int clients;
+
+    @Option(
+            names = "--base-port",
+            paramLabel = "P",
+            defaultValue = "17000",
+            description = "Replica N listens on port P+N (default: ${DEFAULT-VALUE}).")
+    private int basePort;
+
+    @Mixin
+    private NewClusterOptions options;
+
+    @Option(names = "--signatures", paramLabel = "NAME", description = SignaturesName.DESCRIPTION)
+    private String signatures = SignatureScheme.DEFAULT;
+
+    @Option(
+            names = "--admins",
+            paramLabel = "K",
+            defaultValue = "1",
+            description = "How many administrators' keys to make, for changes while the cluster runs (default:"
+                    + " ${DEFAULT-VALUE}).")
+    private int administrators;
+
+    @Option(
+            names = "--threshold",
+            paramLabel = "M",
+            defaultValue = "1",
+            description = "How many administrators have to sign a change (default: ${DEFAULT-VALUE}).")
+    private int threshold;
+
+    @Override
+    public Integer call() throws IOException {
+        if (replicas == null) {
+            replicas = ProtocolName.smallestCluster(protocol);
+        }
+        CliException.requireRange("--replicas", replicas, 1, ClusterConfig.MAX_REPLICAS);
+        CliException.requireRange("--clients", clients, 1, MAX_CLIENT_KEYS);
+        CliException.requireRange("--base-port", basePort, 1, MAX_PORT - replicas + 1);
+        requireOwnOptions();
+        CliException.requireRange("--admins", administrators, 0, MAX_ADMINISTRATORS);
+        if (administrators > 0) {
+            CliException.requireRange("--threshold", threshold, 1, administrators);
+        }
+        Versions versions = options.versions();
+        requireEmpty();
+        Optional<UsigChoice> choice = usigs.choice(protocol);
+        choice.ifPresent(usig -> usig.requireNoDevice("Run '"
+                + Program.of(spec).startedAs() + " card --protocol minbft --usig " + usig.provider()
+                + "' on each, and then 'found'"));
+        List<String> addresses = IntStream.range(basePort, basePort + replicas)
+                .mapToObj(port -> HOST + ":" + port)
+                .toList();
+        Choices choices = UsigChoice.choices(protocol, choice)
+                .withFastReads(options.fastReads())
+                .withSignatures(SignaturesName.require(signatures));
+        ClusterFolder folder = ClusterFolder.create(path, choices, addresses, clients);
+        folder.setVersions(versions);
+        Map<String, String> ownFiles = makeOwnFiles(path);
+        if (administrators > 0) {
+            folder.addAdministrators(administrators, threshold);
+        }
+        explain(Program.of(spec).config(path), ownFiles);
+        return 0;
+    }
+
+    /** Throws if an option that the program adds is wrong. Nothing has been made yet. */
+    protected void requireOwnOptions() {}
+
+    /**
+     * Adds what the service needs for every replica.
+     *
+     * @return the name of each file, and what it says
+     */
+    protected Map<String, String> makeOwnFiles(Path folder) throws IOException {
+        return Map.of();
+    }
+
+    /** Says how the service is used when its replicas run. */
+    protected void explainUse(PrintWriter out, Path folder) {
+        out.printf("When the replicas run:%n  %s status %s%n", Program.of(spec).startedAs(), Text.quote(folder));
+    }
+
+    private void requireEmpty() throws IOException {
+        if (!Files.exists(path)) {
+            return;
+        }
+        if (!Files.isDirectory(path)) {
+            throw CliException.mistake(path + " is there already, and is not a folder");
+        }
+        try (Stream<Path> contents = Files.list(path)) {
+            if (contents.findAny().isPresent()) {
+                throw CliException.mistake(path + " is there already and not empty; nothing has been changed");
+            }
+        }
+    }
+
+    private void explain(ClusterConfig config, Map<String, String> ownFiles) {
+        PrintWriter out = spec.commandLine().getOut();
+        int last = config.n() - 1;
+        out.printf(
+                "Made a cluster of %d %s replicas in %s. It tolerates %d faulty.%n",
+                config.n(), protocol.configName(), path, config.f());
+        out.printf("  cluster.yaml             the configuration, for every replica and client; no secrets%n");
+        ownFiles.forEach((file, meaning) -> out.printf("  %-24s %s, for every replica%n", file, meaning));
+        out.printf("  replica-N.key, 0 to %-4d a replica's secret key, for its machine only%n", last);
+        out.printf(
+                "  replica-N.new, 0 to %-4d says that a replica was never started; its first start removes it%n", last);
+        config.usig()
+                .ifPresent(made -> out.printf(
+                        "  usig-N,        0 to %-4d a replica's trusted counter (%s), for its machine only%n",
+                        last, made.provider()));
+        out.printf("  client-N.key,  0 to %-4d a client's secret key, for its machine only%n", clients - 1);
+        if (administrators > 0) {
+            out.printf(
+                    "  admin-N.key,   0 to %-4d an administrator's secret key, for changes of the running cluster%n",
+                    administrators - 1);
+        }
+        out.printf("Each replica keeps what it must not forget in store-N, which its first start makes.%n");
+        config.usig().flatMap(made -> UsigChoice.warning(made.provider())).ifPresent(out::println);
+        out.println();
+        Program program = Program.of(spec);
+        if (program.startCommand(path, 0).isPresent()) {
+            out.printf("Start the replicas, each in a terminal of its own (or with & at the end):%n");
+            for (int id = 0; id <= last; id++) {
+                program.startCommand(path, id).ifPresent(command -> out.println("  " + command));
+            }
+        }
+        explainUse(out, path);
+        warnIfNoFaultIsTolerated(spec, config);
+    }
+
+    public static void warnIfNoFaultIsTolerated(CommandSpec spec, ClusterConfig config) {
+        Protocol protocol = config.protocol();
+        if (config.f() == 0) {
+            spec.commandLine()
+                    .getErr()
+                    .println(spec.root().name() + ": warning: " + config.n() + " " + protocol.configName()
+                            + (config.n() == 1 ? " replica tolerates" : " replicas tolerate")
+                            + " no fault at all; " + ProtocolName.smallestCluster(protocol) + " tolerate one");
+        }
+    }
+}

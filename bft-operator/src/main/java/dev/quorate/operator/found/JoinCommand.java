@@ -1,0 +1,69 @@
+package dev.quorate.operator.found;
+
+import dev.quorate.core.Card.Role;
+import dev.quorate.core.ChangeText;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Fingerprint;
+import dev.quorate.core.Party;
+import dev.quorate.operator.cli.ClusterSummary;
+import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.usig.Enrolments;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code join}: a party accepts the configuration that it was sent. */
+@Command(
+        name = "join",
+        description = "Check the cluster.yaml that you were sent, and give the keys of your card their numbers.")
+public final class JoinCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "DIR", description = "The folder of your card, with the files that you were sent.")
+    private Path path;
+
+    @Option(
+            names = "--fingerprint",
+            required = true,
+            paramLabel = "X",
+            converter = FingerprintArgument.class,
+            description = FingerprintArgument.DESCRIPTION)
+    private Fingerprint fingerprint;
+
+    @Override
+    public Integer call() throws IOException {
+        join(spec, path, fingerprint);
+        return 0;
+    }
+
+    /** Joins, and says what the party has accepted. A program's command that starts a replica calls this, too. */
+    public static void join(CommandSpec command, Path path, Fingerprint agreed) throws IOException {
+        ClusterConfig config = Program.of(command).config(path);
+        boolean isFirstTime = new Party(path).isWaiting();
+        ClusterFolder folder = new Party(path).join(agreed);
+        Fingerprint now = Fingerprint.of(config, path);
+        PrintWriter out = command.commandLine().getOut();
+        String verdict = now.equals(agreed)
+                ? "The fingerprint matches. "
+                : "This folder joined with that fingerprint. Its files have changed since, and now have " + now + ". ";
+        out.println(verdict + ClusterSummary.line(config) + ".");
+        if (isFirstTime) {
+            ClusterSummary.warnIfNotNew(out, config);
+            new Enrolments(path).report(command, config);
+        }
+        out.println("A change needs " + ChangeText.signatures(config) + ".");
+        for (Role role : Role.values()) {
+            folder.numbersOfKeys(role)
+                    .forEach(number -> out.println("This folder has the key of " + role + " " + number + "."));
+        }
+    }
+}

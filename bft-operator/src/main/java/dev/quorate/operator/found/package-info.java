@@ -1,0 +1,6 @@
+/**
+ * The commands that make a new cluster, on one machine or from the cards of several parties.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.operator.found;

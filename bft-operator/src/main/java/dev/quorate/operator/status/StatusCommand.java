@@ -1,0 +1,96 @@
+package dev.quorate.operator.status;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.Seconds;
+import dev.quorate.operator.cli.StatusProbe;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code status}. */
+@Command(
+        name = "status",
+        description = {
+            "Show the health of the cluster, and where each replica stands.",
+            "ordered, executed, stable: the highest sequence numbers that have a proposal, were executed, and are part "
+                    + "of a stable checkpoint. pending: requests that wait. rejected: messages that should not have "
+                    + "come, since its start. surplus: messages that it had already, or had no room for: nothing to "
+                    + "worry about. levels, service: the versions that its code can run.",
+            "A replica is named as faulty if others have caught it lying within the last hour: it signed contradictions, or"
+                    + " vouched for a wrong state or wrong results.",
+            "The exit code is 1 if the cluster is unavailable: less than a quorum of its replicas is ready."
+        })
+public final class StatusCommand implements Callable<Integer> {
+    private static final Set<ReplicaHealth> PASSING = Set.of(ReplicaHealth.STARTING, ReplicaHealth.CATCHING_UP);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ClientKey key;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "5",
+            converter = Seconds.class,
+            description = "How long to wait for answers (default: ${DEFAULT-VALUE}).")
+    private Duration timeout;
+
+    @Option(
+            names = "--healthy",
+            description = "Wait until all replicas are ready and none is faulty, and fail otherwise.")
+    private boolean mustBeHealthy;
+
+    @Override
+    public Integer call() throws Exception {
+        ClusterConfig config = key.config(spec);
+        SortedMap<ReplicaId, ReplicaStatus> answers;
+        try (BftClient bft = key.connect(config)) {
+            answers = ask(bft);
+            config = bft.cluster(); // Perhaps it was changed since the file was written.
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(StatusTable.heading(config));
+        StatusTable.lines(config, answers).forEach(out::println);
+        ClusterHealth health = ClusterHealth.of(config, answers);
+        long voting = answers.values().stream()
+                .filter(status -> status.rejoining().isEmpty())
+                .count();
+        String votes = voting == answers.size() ? "" : ", " + voting + " of them vote";
+        out.println(answers.size() + " of " + config.n() + " replicas answered" + votes + "; " + health.quorum()
+                + " are needed to go on");
+        out.println(health);
+        return isGoodEnough(health) ? 0 : CliException.FAILURE;
+    }
+
+    /** Replicas that have just started get the rest of the timeout to become ready. */
+    private SortedMap<ReplicaId, ReplicaStatus> ask(BftClient bft) throws InterruptedException {
+        long start = System.nanoTime();
+        SortedMap<ReplicaId, ReplicaStatus> answers = StatusProbe.ask(bft, timeout);
+        Duration left = timeout.minusNanos(System.nanoTime() - start);
+        boolean mayImprove = mustBeHealthy
+                || answers.values().stream().map(ReplicaStatus::health).anyMatch(PASSING::contains);
+        return left.isNegative() || !mayImprove || isGoodEnough(ClusterHealth.of(bft.cluster(), answers))
+                ? answers
+                : StatusProbe.askUntil(bft, left, this::isGoodEnough);
+    }
+
+    private boolean isGoodEnough(ClusterHealth health) {
+        return mustBeHealthy ? health.state() == ClusterHealth.State.HEALTHY : health.isAvailable();
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quorate.operator.usig;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.quorate.crypto.TextFiles;
+import dev.quorate.operator.cli.CliException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads X.509 certificates from files in PEM or DER, and from folders of such files. */
+public final class CertificateFiles {
+    private static final int MAX_FILE_BYTES = 8 << 20;
+    private static final Pattern PEM =
+            Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*+)(-----END CERTIFICATE-----)?");
+    private static final Pattern NAME = Pattern.compile("(?i)[^.].*\\.(pem|crt|cer|der)");
+    /** A DER sequence whose length takes two bytes. */
+    private static final String DER = "0\u0082";
+
+    private CertificateFiles() {}
+
+    public static List<X509Certificate> read(List<Path> paths) throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Path path : paths) {
+            for (Path file : Files.isDirectory(path) ? filesIn(path) : List.of(path)) {
+                certificates.addAll(readFile(file));
+            }
+        }
+        return certificates;
+    }
+
+    private static List<Path> filesIn(Path folder) throws IOException {
+        try (Stream<Path> all = Files.list(folder)) {
+            List<Path> files = all.filter(Files::isRegularFile)
+                    .filter(file -> NAME.matcher(file.getFileName().toString()).matches())
+                    .sorted()
+                    .toList();
+            if (files.isEmpty()) {
+                throw CliException.mistake(folder + " has no file whose name ends with .pem, .crt, .cer or .der");
+            }
+            return files;
+        }
+    }
+
+    private static List<X509Certificate> readFile(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(MAX_FILE_BYTES);
+        }
+        List<X509Certificate> certificates = new ArrayList<>();
+        if (new String(bytes, ISO_8859_1).startsWith(DER)) {
+            certificates.add(parse(file, bytes));
+            return certificates;
+        }
+        for (Matcher block = PEM.matcher(TextFiles.read(file, MAX_FILE_BYTES)); block.find(); ) {
+            certificates.add(parse(file, decode(file, block)));
+        }
+        if (certificates.isEmpty()) {
+            throw notACertificate(file);
+        }
+        return certificates;
+    }
+
+    private static byte[] decode(Path file, Matcher block) {
+        if (block.group(2) == null) {
+            throw notACertificate(file);
+        }
+        try {
+            return Base64.getMimeDecoder().decode(block.group(1));
+        } catch (IllegalArgumentException e) {
+            throw notACertificate(file);
+        }
+    }
+
+    private static X509Certificate parse(Path file, byte[] der) {
+        // Java's parser also takes other encodings, whose nesting it does not limit.
+        if (!new String(der, ISO_8859_1).startsWith(DER)) {
+            throw notACertificate(file);
+        }
+        try {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        } catch (CertificateException e) {
+            throw notACertificate(file);
+        }
+    }
+
+    private static CliException notACertificate(Path file) {
+        return CliException.mistake(
+                file + " is damaged, or is not an X.509 certificate in PEM or DER; get it from the device's maker");
+    }
+}

@@ -1,0 +1,200 @@
+package dev.quorate.operator.usig;
+
+import dev.quorate.crypto.Bytes;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code usig}: enrols and removes trusted counters that are in devices. */
+@Command(
+        name = "usig",
+        description = "Verify that another party's trusted counter is in a genuine device, such as a TPM, or remove"
+                + " your own.",
+        subcommands = {
+            ChallengeCommand.class,
+            UsigCommand.Answer.class,
+            UsigCommand.Check.class,
+            UsigCommand.Remove.class
+        })
+public final class UsigCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "a command is missing");
+    }
+
+    static void requireFolder(Path path) {
+        if (!Files.isDirectory(path)) {
+            throw CliException.mistake(path + " is not a folder; name the folder of your own card first");
+        }
+    }
+
+    private static List<OwnUsig> ownUsigs(Path path) throws IOException {
+        requireFolder(path);
+        List<OwnUsig> own = OwnUsig.in(path);
+        if (own.isEmpty()) {
+            throw CliException.mistake(path + " has no USIG in a device; use the folder in which 'card' or 'keys usig'"
+                    + " made one. A software USIG cannot be verified, and goes away with its directory");
+        }
+        return own;
+    }
+
+    /** {@code usig answer}. */
+    @Command(name = "answer", description = "Have your device answer challenges. Your replica may keep running.")
+    static final class Answer implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "Your folder, on the replica's machine.")
+        private Path path;
+
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "CHALLENGE", description = "The files you were sent.")
+        private List<Path> files;
+
+        @Override
+        public Integer call() throws IOException {
+            List<OwnUsig> own = ownUsigs(path);
+            for (Path file : files) {
+                String name =
+                        file.getFileName() == null ? "" : file.getFileName().toString();
+                Path answer = path.resolve(name.replaceFirst("\\.challenge$", "") + EnrolmentFile.ANSWER.suffix());
+                EnrolmentFile.ANSWER.write(answer, answer(own, file));
+                spec.commandLine()
+                        .getOut()
+                        .printf(
+                                "Send %s to the party that made the challenge, for 'usig check'. It convinces only"
+                                        + " that party.%n",
+                                Text.escape(answer.toString()));
+            }
+            return 0;
+        }
+
+        private List<Bytes> answer(List<OwnUsig> own, Path file) throws IOException {
+            List<Bytes> challenge = EnrolmentFile.CHALLENGE.read(file);
+            OwnUsig usig = own.stream()
+                    .filter(its -> its.claim().id().equals(challenge.get(0)))
+                    .findFirst()
+                    .orElseThrow(() -> CliException.mistake(file + " was made for another card than that in " + path
+                            + "; send its author your current card"));
+            UsigClaim claim = usig.claim();
+            try {
+                return List.of(
+                        claim.id(),
+                        Enrolments.idOf(challenge.get(1)),
+                        claim.enrolment().answer(usig.context(), claim.identity(), claim.digest(), challenge.get(1)));
+            } catch (IllegalArgumentException e) {
+                throw CliException.mistake(file + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /** {@code usig check}. */
+    @Command(name = "check", description = "Check the answers to your challenges, and remember the verified USIGs.")
+    static final class Check implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "The folder in which you made the challenges.")
+        private Path path;
+
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "ANSWER", description = "The files you were sent.")
+        private List<Path> files;
+
+        @Override
+        public Integer call() throws IOException {
+            requireFolder(path);
+            PrintWriter out = spec.commandLine().getOut();
+            for (Path file : files) {
+                Enrolments.Proven proven = new Enrolments(path).check(file);
+                out.printf(
+                        "Verified: the key of the USIG of %s is in %s.%n",
+                        proven.claim().name(), Text.escape(proven.certifiedBy()));
+            }
+            out.println("Not proven: who has the device, that nobody has opened it, and that nobody can restore an"
+                    + " earlier state of a virtual one.");
+            out.printf(
+                    "Before you join or sign, see that '%s fingerprint' or 'sign --dry-run' lists each USIG as"
+                            + " verified.%n",
+                    Program.of(spec).startedAs());
+            return 0;
+        }
+    }
+
+    /** {@code usig remove}. */
+    @Command(
+            name = "remove",
+            description = "Delete your trusted counter from its device, for good. Stop its replica first.")
+    static final class Remove implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "Your folder, on the replica's machine.")
+        private Path path;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "N",
+                description = "The number of the replica, if the folder has several USIGs.")
+        private Integer number;
+
+        @Option(names = "--yes", description = "Delete it. Without this, the command only says what it would delete.")
+        private boolean isConfirmed;
+
+        @Override
+        public Integer call() throws IOException {
+            OwnUsig usig = chosen();
+            if (!isConfirmed) {
+                throw CliException.mistake("nothing has been changed: this would delete the key and the counter of "
+                        + usig.claim().name() + " from their device, and " + usig.directory()
+                        + ". The replica could never vote with them again. To do that, add --yes");
+            }
+            PrintWriter out = spec.commandLine().getOut();
+            usig.claim().provider().remove(usig.context()).forEach(out::println);
+            deleteDirectory(usig.directory());
+            out.println("Deleted " + usig.directory() + ".");
+            return 0;
+        }
+
+        private OwnUsig chosen() throws IOException {
+            List<OwnUsig> all = ownUsigs(path);
+            List<OwnUsig> chosen = all.stream()
+                    .filter(usig -> number == null || usig.directory().endsWith("usig-" + number))
+                    .toList();
+            if (chosen.size() != 1) {
+                throw CliException.mistake(path + " has "
+                        + all.stream()
+                                .map(usig -> usig.directory().getFileName())
+                                .toList()
+                        + "; give the N of usig-N, or no number if there is only one");
+            }
+            return chosen.get(0);
+        }
+
+        private static void deleteDirectory(Path directory) throws IOException {
+            if (Files.exists(directory)) {
+                try (Stream<Path> files = Files.list(directory)) {
+                    for (Path file : files.toList()) {
+                        Files.delete(file);
+                    }
+                }
+                Files.delete(directory);
+            }
+        }
+    }
+}

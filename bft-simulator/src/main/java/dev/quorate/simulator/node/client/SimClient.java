@@ -1,0 +1,268 @@
+package dev.quorate.simulator.node.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.Renewal;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.OperationGenerator;
+import dev.quorate.simulator.journal.SimEvent;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.service.ServiceOnMap;
+import dev.quorate.simulator.situation.Situation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** A correct client of a run: opens one session after the other, and has each of them execute operations. */
+public final class SimClient implements SimNetwork.Node {
+    private static final int MANY_EPOCHS = 10;
+
+    private static final double SHARE_OF_PROOFS = 0.15;
+
+    private final World world;
+    private final ClientId id;
+    private final Peer peer;
+    private final ClientPlan plan;
+    private final OperationGenerator generator;
+    private final Predicate<Bytes> reads;
+    private final Randomness random;
+    private final List<SimSession> sessions = new ArrayList<>();
+    /** How the epochs ended that it has seen end. */
+    private final List<Verified<Handover>> epochs = new ArrayList<>();
+
+    private long lastSession;
+    private long highestSession;
+    private long lastTicket;
+    /** By how much its machine's clock is ahead, in steps of a little more than an hour. */
+    private long clockAhead;
+
+    private int remaining;
+    private boolean lastRound;
+
+    /** The map of which it asks for proofs; empty if it asks for none. */
+    private Optional<ServiceOnMap.Shape> proven = Optional.empty();
+
+    private Optional<SimWatcher> watcher = Optional.empty();
+
+    /** @param reads which operations it does not have ordered */
+    public SimClient(World world, ClientId id, ClientPlan plan, OperationGenerator generator, Predicate<Bytes> reads) {
+        this.world = world;
+        this.id = id;
+        this.peer = new Peer.OfClient(id);
+        this.plan = plan;
+        this.generator = generator;
+        this.reads = reads;
+        this.random = world.seed().stream("client", id.value());
+        this.remaining = plan.operations();
+    }
+
+    public ClientId id() {
+        return id;
+    }
+
+    public Peer peer() {
+        return peer;
+    }
+
+    /**
+     * Its machine's clock jumps: from now on it is ahead by {@code ahead}, or not if that is negative. The ids of its sessions
+     * follow.
+     */
+    public void setClock(Duration ahead) {
+        clockAhead = Math.max(0, ahead.toHours());
+    }
+
+    /** From now on some of its calls ask for proofs of a map with this shape. */
+    public void askForProofs(ServiceOnMap.Shape shape) {
+        proven = Optional.of(shape);
+    }
+
+    /** It also watches a map with this shape, from its start on. */
+    public void watch(ServiceOnMap.Shape shape) {
+        watcher = Optional.of(new SimWatcher(world, id, shape));
+    }
+
+    /** Whether all of its watches, if it has any, have got as far as this position. */
+    public boolean hasWatchedUpTo(SequenceNumber position) {
+        return watcher.map(own -> own.hasReached(position)).orElse(true);
+    }
+
+    public void stopWatching() {
+        watcher.ifPresent(SimWatcher::stop);
+        watcher = Optional.empty();
+    }
+
+    /** The driver of one of its sessions. All of them know the same configuration. */
+    private Optional<ClientDriver> anyDriver() {
+        return sessions.stream().findFirst().map(SimSession::driver).or(() -> watcher.map(SimWatcher::driver));
+    }
+
+    /** Begins. */
+    public void start() {
+        watcher.ifPresent(SimWatcher::start);
+        for (int i = 0; i < plan.concurrentSessions(); i++) {
+            world.scheduler().after(random.between(0, plan.maxThinkNanos()), this::openNext);
+        }
+    }
+
+    private void openNext() {
+        int operations = Math.min(remaining, plan.operationsPerSession());
+        if (operations > 0 && !lastRound) {
+            remaining -= operations;
+            open(operations);
+        }
+    }
+
+    private void open(int operations) {
+        lastSession += random.between(1, 3);
+        long session = lastSession + clockAhead * RequestId.SESSION_STEP;
+        if (session < highestSession) {
+            world.situations().reached(Situation.CLIENT_CLOCK_SET_BACK);
+        }
+        highestSession = Math.max(highestSession, session);
+        sessions.add(new SimSession(world, this, session, operations, plan.pipeline(), random));
+        world.coverage().count("client opens a session");
+        epochs.forEach(sessions.get(sessions.size() - 1).driver()::follow);
+        sessions.get(sessions.size() - 1).start();
+    }
+
+    /** The last round, which correct replicas have to complete: a few more operations in a new session. */
+    public void startLastRound(int operations) {
+        lastRound = true;
+        open(operations);
+    }
+
+    /** Whether all its invocations have ended, one way or the other. */
+    public boolean isDone() {
+        for (SimSession session : sessions) {
+            if (!session.isDone()) {
+                return false;
+            }
+        }
+        return lastRound || remaining == 0;
+    }
+
+    /** How many invocations have not ended, or are still to come in the sessions that it has. */
+    public int requestsLeft() {
+        int left = 0;
+        for (SimSession session : sessions) {
+            left += session.left();
+        }
+        return left;
+    }
+
+    /** The configuration that it knows; empty while it has no session. */
+    public Optional<ClusterConfig> config() {
+        return anyDriver().map(ClientDriver::config);
+    }
+
+    /** How many of its invocations have not ended. */
+    public int outstanding() {
+        return sessions.stream().mapToInt(SimSession::outstanding).sum();
+    }
+
+    /** A session that has nothing more to do says so. */
+    void ended(SimSession session) {
+        sessions.remove(session);
+        world.scheduler().after(random.between(0, plan.maxThinkNanos()), this::openNext);
+    }
+
+    boolean abandons() {
+        return !lastRound && random.chance(plan.abandonment());
+    }
+
+    long thinkNanos() {
+        return random.between(0, plan.maxThinkNanos());
+    }
+
+    long nextTicket() {
+        return ++lastTicket;
+    }
+
+    /** Empty unless its next call asks for a proof. */
+    Optional<ProofQuery> nextQuery() {
+        return proven.filter(shape -> random.chance(SHARE_OF_PROOFS)).map(shape -> shape.randomQuery(random));
+    }
+
+    Bytes nextOperation() {
+        return generator.next(random);
+    }
+
+    /** Whether it wants an operation read without having it ordered. */
+    boolean reads(Bytes operation) {
+        return reads.test(operation);
+    }
+
+    @Override
+    public void receive(Packet packet, long sentAtNanos) {
+        if (anyDriver().isEmpty()) {
+            world.network().lose(packet, peer, "the client has no session");
+            return;
+        }
+        Validation validation = anyDriver().orElseThrow().validate(packet);
+        world.journal()
+                .add(new SimEvent.Delivered(world.now(), sentAtNanos, packet.from(), peer, packet.frame(), validation));
+        if (!(validation instanceof Validation.Accepted accepted)) {
+            return;
+        }
+        if (accepted.message().message() instanceof Handover) {
+            remember(accepted.message().as(Handover.class));
+        }
+        watcher.ifPresent(own -> own.driver().take(accepted.message()));
+        for (SimSession session : List.copyOf(sessions)) {
+            session.driver().take(accepted.message());
+            if (accepted.message().message() instanceof Handover && plan.callsAtEpochEnds()) {
+                session.invokeIfBusy();
+            }
+        }
+    }
+
+    /** Each new session replays these. A renewal includes the ones before it, so a long row of them is cut short. */
+    private void remember(Verified<Handover> end) {
+        if (epochs.size() >= MANY_EPOCHS && isRenewal(end) && isRenewal(epochs.get(epochs.size() - 1))) {
+            epochs.remove(epochs.size() - 1);
+        }
+        epochs.add(end);
+    }
+
+    private static boolean isRenewal(Verified<Handover> end) {
+        return Renewal.decode(end.message().configuration()).isPresent();
+    }
+
+    @Override
+    public void reconnected(Peer other) {
+        tell(other, ClientEvent.Connected::new);
+    }
+
+    @Override
+    public void disconnected(Peer other) {
+        tell(other, ClientEvent.Disconnected::new);
+    }
+
+    /** Other clients rely on their timers. */
+    private void tell(Peer other, Function<ReplicaId, ClientEvent> news) {
+        if (isAttentive()) {
+            List.copyOf(sessions).forEach(session -> session.driver().tell(other, news));
+            watcher.ifPresent(own -> own.driver().tell(other, news));
+        }
+    }
+
+    boolean isAttentive() {
+        return plan.attentive();
+    }
+}

@@ -1,0 +1,116 @@
+package dev.quorate.simulator.node.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.service.ServiceOnMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** A session of a correct client that follows a few ranges of the map, each with one watch after the other. */
+final class SimWatcher implements ClientDriver.Listener {
+    /** No other session of the client has this name. */
+    private static final long SESSION = RequestId.SESSION_STEP / 2;
+
+    private static final List<Integer> WAIT_MILLIS = List.of(0, 50, 1_000, 5_000, 15_000);
+    private static final long LONGEST_PAUSE_NANOS = 500_000_000;
+    private static final double SHARE_CANCELLED = 0.05;
+
+    private static final class Follower {
+        private final KeyRange range;
+        private final Duration wait;
+        private Optional<SequenceNumber> position = Optional.empty();
+
+        private Follower(KeyRange range, Duration wait) {
+            this.range = range;
+            this.wait = wait;
+        }
+    }
+
+    private final World world;
+    private final Randomness random;
+    private final ClientDriver driver;
+    private final List<Follower> followers = new ArrayList<>();
+    private final Map<Long, Follower> open = new TreeMap<>();
+    private long lastTicket;
+    private boolean isStopped;
+
+    SimWatcher(World world, ClientId client, ServiceOnMap.Shape shape) {
+        this.world = world;
+        this.random = world.seed().stream("watcher", client.value());
+        this.driver = new ClientDriver(world, client, SESSION, this);
+        for (int ranges = random.between(1, 3); ranges > 0; ranges--) {
+            ProofQuery keys = shape.randomQuery(random);
+            followers.add(
+                    new Follower(new KeyRange(keys.from(), keys.to()), Duration.ofMillis(random.pick(WAIT_MILLIS))));
+        }
+    }
+
+    ClientDriver driver() {
+        return driver;
+    }
+
+    void start() {
+        followers.forEach(this::watchSoon);
+    }
+
+    private void watchSoon(Follower follower) {
+        long pause = follower.wait.isZero() || random.chance(0.2) ? random.between(0, LONGEST_PAUSE_NANOS) : 0;
+        world.scheduler().after(pause, () -> watch(follower));
+    }
+
+    private void watch(Follower follower) {
+        if (isStopped) {
+            return;
+        }
+        long ticket = ++lastTicket;
+        open.put(ticket, follower);
+        driver.watch(new ClientEvent.Watch(ticket, follower.range, follower.position, follower.wait));
+        if (random.chance(SHARE_CANCELLED)) {
+            world.scheduler().after(random.between(0, LONGEST_PAUSE_NANOS), () -> cancel(ticket));
+        }
+    }
+
+    private void cancel(long ticket) {
+        if (open.containsKey(ticket)) {
+            driver.cancelWatch(ticket);
+            watchSoon(open.remove(ticket));
+        }
+    }
+
+    @Override
+    public void watched(long ticket, MapChanges told) {
+        Follower follower = open.remove(ticket);
+        follower.position = Optional.of(told.position());
+        watchSoon(follower);
+    }
+
+    @Override
+    public void ended(long ticket, Optional<Result> result) {
+        watchSoon(open.remove(ticket));
+    }
+
+    /** Whether it was told about all of its ranges up to this position. */
+    boolean hasReached(SequenceNumber position) {
+        return followers.stream()
+                .allMatch(follower ->
+                        follower.position.filter(at -> !position.isAfter(at)).isPresent());
+    }
+
+    void stop() {
+        isStopped = true;
+        List.copyOf(open.keySet()).forEach(this::cancel);
+        driver.close();
+    }
+}

@@ -1,0 +1,90 @@
+package dev.quorate.simulator.node.service;
+
+import dev.quorate.core.Operation;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateView;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** Wraps a service so that faults can corrupt its state. Only a restore of a right state repairs it. */
+public class ErraticService extends ServiceWrapper {
+    private final boolean freezes;
+    private Corruption corruption = Corruption.NONE;
+
+    /** That of the state. {@link #freeze} writes it before a writer says so. */
+    private int version;
+
+    /** What is wrong with the state. */
+    public enum Corruption {
+        NONE,
+        /** Only snapshots show it. */
+        SILENT,
+        /** Results are wrong, too. */
+        VISIBLE
+    }
+
+    /** @param freezes whether its snapshots are written while it goes on */
+    public ErraticService(ReplicatedService service, boolean freezes) {
+        super(service);
+        this.freezes = freezes;
+    }
+
+    public void corrupt(Corruption how) {
+        corruption = how;
+    }
+
+    public boolean isCorrupt() {
+        return corruption != Corruption.NONE;
+    }
+
+    @Override
+    public byte[] execute(Operation operation) throws Exception {
+        return asSeen(service.execute(operation));
+    }
+
+    @Override
+    public ReadResult read(Operation operation) throws Exception {
+        ReadResult right = service.read(operation);
+        return corruption == Corruption.VISIBLE ? ReadResult.of(asSeen(right.value())) : right;
+    }
+
+    @Override
+    public void migrateToVersion(int next) throws Exception {
+        super.migrateToVersion(next);
+        version = next;
+    }
+
+    private byte[] asSeen(byte[] result) {
+        return corruption == Corruption.VISIBLE ? Arrays.copyOf(result, result.length + 1) : result;
+    }
+
+    @Override
+    public void snapshot(SnapshotWriter out) throws IOException {
+        service.snapshot(out);
+        out.writeUTF(corruption.name());
+    }
+
+    @Override
+    public Optional<StateView> freeze() throws IOException {
+        if (!freezes) {
+            return Optional.empty();
+        }
+        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        try (SnapshotWriter out = new SnapshotWriter(copy, version)) {
+            snapshot(out);
+        }
+        return Optional.of(copy::writeTo);
+    }
+
+    @Override
+    public void restore(SnapshotReader in) throws IOException {
+        version = in.serviceVersion();
+        service.restore(in);
+        corruption = Corruption.valueOf(in.readUTF());
+    }
+}

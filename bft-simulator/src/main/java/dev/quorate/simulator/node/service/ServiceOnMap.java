@@ -1,0 +1,235 @@
+package dev.quorate.simulator.node.service;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.PredictingService;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotPart;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.StateView;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.kernel.Randomness;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Runs one of the simulator's services as a {@link MapService}. The wrappers around it keep their state in fields. Each operation
+ * also changes the map's {@link Ballast}, and a failed {@code cas} is refused after that, so that its writes are rolled back.
+ */
+public class ServiceOnMap extends MapService {
+    private static final Bytes REGISTERS = Bytes.wrap(new byte[] {'r'});
+    private static final Bytes STRAY = Bytes.wrap(new byte[] {'s'});
+    private static final byte[] FAILED = "false".getBytes(StandardCharsets.US_ASCII);
+
+    private final ReplicatedService wrapped;
+    private final Ballast ballast;
+
+    /** The map of the call that is under way. */
+    private StateMap current;
+
+    /** That of the state. {@link #freezeFields} writes it before a writer says so. */
+    private int version;
+
+    /**
+     * How a run uses the map.
+     *
+     * @param holdsRegisters whether the innermost service has its state in the map. Otherwise the map is empty at times
+     * @param ballastKeys how many other keys there are; no result depends on them
+     * @param largestValueBytes the length of the longest of their values
+     */
+    public record Shape(boolean holdsRegisters, int ballastKeys, int largestValueBytes) {
+        /** The same results, at less cost. */
+        public Shape withoutBallast() {
+            return new Shape(holdsRegisters, 0, 0);
+        }
+
+        /** A key or a range that a client may want proven, or watch. */
+        public ProofQuery randomQuery(Randomness random) {
+            int number = random.below(ballastKeys + 1);
+            return switch (random.below(4)) {
+                case 0 -> ProofQuery.key(REGISTERS);
+                case 1 -> ProofQuery.key(Ballast.key(number));
+                case 2 -> new ProofQuery(Ballast.key(number), Optional.empty(), random.between(1, 8));
+                default ->
+                    ProofQuery.range(Ballast.key(number), Optional.of(Ballast.key(number + random.between(1, 20))));
+            };
+        }
+    }
+
+    private ServiceOnMap(Shape shape, ReplicatedService innermost, UnaryOperator<ReplicatedService> wrappers) {
+        this.wrapped = wrappers.apply(shape.holdsRegisters() ? new InMap(innermost) : innermost);
+        this.ballast = new Ballast(shape.ballastKeys(), shape.largestValueBytes());
+    }
+
+    /** Wraps a service. {@code predicts} says whether the outermost wrapper is a {@link PredictingService}. */
+    public static MapService of(
+            Shape shape, ReplicatedService innermost, UnaryOperator<ReplicatedService> wrappers, boolean predicts) {
+        return predicts ? new Predicting(shape, innermost, wrappers) : new ServiceOnMap(shape, innermost, wrappers);
+    }
+
+    /** The outermost wrapper. */
+    public ReplicatedService wrapped() {
+        return wrapped;
+    }
+
+    @Override
+    protected byte[] execute(Operation operation, StateMap state) throws Exception {
+        current = state;
+        ballast.change(operation, state);
+        if (wrapped instanceof ErraticService erratic && erratic.isCorrupt()) {
+            state.put(
+                    STRAY, operation.bytes().last(Math.min(1, operation.bytes().length())));
+        }
+        byte[] result = wrapped.execute(operation);
+        if (Arrays.equals(result, FAILED)) {
+            throw new OperationRefusedException(result);
+        }
+        return result;
+    }
+
+    @Override
+    protected ReadResult read(Operation operation, StateMap state) throws Exception {
+        current = state;
+        return wrapped.read(operation);
+    }
+
+    @Override
+    public int newestServiceVersion() {
+        return wrapped.newestServiceVersion();
+    }
+
+    @Override
+    protected void migrateToVersion(int next, StateMap state) throws Exception {
+        current = state;
+        ballast.migrate(state);
+        wrapped.migrateToVersion(next);
+        version = next;
+    }
+
+    @Override
+    protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
+        return true;
+    }
+
+    @Override
+    protected boolean mayWatch(ClientId client, KeyRange range, StateMap state) {
+        return true;
+    }
+
+    /** Records the snapshot, so that the parts of a {@link LargeState} stay parts. */
+    @Override
+    protected StateView freezeFields() throws IOException {
+        List<StateView> pieces = new ArrayList<>();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        wrapped.snapshot(new SnapshotWriter(bytes, version) {
+            @Override
+            public void writePart(SnapshotPart part) {
+                byte[] before = bytes.toByteArray();
+                bytes.reset();
+                pieces.add(to -> to.write(before));
+                pieces.add(to -> to.writePart(part));
+            }
+        });
+        pieces.add(bytes::writeTo);
+        return out -> {
+            for (StateView piece : pieces) {
+                piece.write(out);
+            }
+        };
+    }
+
+    @Override
+    protected void restoreFields(SnapshotReader in) throws IOException {
+        version = in.serviceVersion();
+        wrapped.restore(in);
+    }
+
+    private static Bytes snapshotOf(ReplicatedService service, int version) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (SnapshotWriter out = new SnapshotWriter(bytes, version)) {
+            service.snapshot(out);
+        }
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    /** Keeps the whole state of a small service in one entry of the map. */
+    private final class InMap extends ServiceWrapper {
+        /** Null until the first call. */
+        private Bytes initial;
+
+        private InMap(ReplicatedService service) {
+            super(service);
+        }
+
+        @Override
+        public byte[] execute(Operation operation) throws Exception {
+            Bytes before = load(operation.serviceVersion());
+            byte[] result = service.execute(operation);
+            Bytes after = snapshotOf(service, operation.serviceVersion());
+            if (!after.equals(before)) {
+                current.put(REGISTERS, after);
+            }
+            return result;
+        }
+
+        @Override
+        public ReadResult read(Operation operation) throws Exception {
+            load(operation.serviceVersion());
+            return service.read(operation);
+        }
+
+        @Override
+        public void migrateToVersion(int next) throws Exception {
+            load(next - 1);
+            service.migrateToVersion(next);
+            current.put(REGISTERS, snapshotOf(service, next));
+        }
+
+        private Bytes load(int inVersion) throws IOException {
+            initial = initial == null ? snapshotOf(service, inVersion) : initial;
+            Bytes state = current.get(REGISTERS).orElse(initial);
+            service.restore(new SnapshotReader(new ByteArrayInputStream(state.unsafeArray()), inVersion));
+            return state;
+        }
+
+        @Override
+        public void snapshot(SnapshotWriter out) {
+            // All of it is in the map.
+        }
+
+        @Override
+        public void restore(SnapshotReader in) {
+            // All of it is in the map.
+        }
+    }
+
+    private static final class Predicting extends ServiceOnMap implements PredictingService {
+        private Predicting(Shape shape, ReplicatedService innermost, UnaryOperator<ReplicatedService> wrappers) {
+            super(shape, innermost, wrappers);
+        }
+
+        @Override
+        public byte[] predict(List<Operation> operations) throws Exception {
+            return ((PredictingService) wrapped()).predict(operations);
+        }
+
+        @Override
+        public boolean accepts(List<Operation> operations, byte[] prediction) throws Exception {
+            return ((PredictingService) wrapped()).accepts(operations, prediction);
+        }
+    }
+}

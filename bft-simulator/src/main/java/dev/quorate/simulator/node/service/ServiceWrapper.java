@@ -1,0 +1,32 @@
+package dev.quorate.simulator.node.service;
+
+import dev.quorate.core.ReplicatedService;
+
+/** A service around another one, which has the versions of that one. */
+abstract class ServiceWrapper implements ReplicatedService {
+    final ReplicatedService service;
+
+    ServiceWrapper(ReplicatedService service) {
+        this.service = service;
+    }
+
+    @Override
+    public int oldestServiceVersion() {
+        return service.oldestServiceVersion();
+    }
+
+    @Override
+    public int newestServiceVersion() {
+        return service.newestServiceVersion();
+    }
+
+    @Override
+    public void migrateToVersion(int version) throws Exception {
+        service.migrateToVersion(version);
+    }
+
+    @Override
+    public String toString() {
+        return service.toString();
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * Wrappers that give the service of a run a map, a large state, large results or mistakes.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.simulator.node.service;
