@@ -118,14 +118,14 @@ record Bench(
     private BenchResult measure(
             BenchLoad load, Duration before, List<KvClient> clients, BenchMeter meter, Progress progress)
             throws InterruptedException {
-        double firstView = meter.view().join();
+        BenchMeter.Views firstView = meter.view().join();
         try (BenchClock clock = new BenchClock()) {
             BenchLoop loop = new BenchLoop(load, senders(clients), clock, before, measured, runs);
             CompletableFuture<Void> end = loop.start();
             BenchSeconds seconds = new BenchSeconds(loop, clock, before, progress);
             List<BenchMeter.Reading> readings = new ArrayList<>();
             seconds.watchUntil(before);
-            CompletableFuture<Double> warmView = meter.view();
+            CompletableFuture<BenchMeter.Views> warmView = meter.view();
             for (int run = 0; run <= runs; run++) {
                 seconds.watchUntil(before.plus(measured.multipliedBy(run)));
                 readings.add(meter.read(loop));
@@ -142,8 +142,8 @@ record Bench(
                     seconds.answered(),
                     loop.failed(),
                     loop.lastFailure(),
-                    warmView.join() - firstView,
-                    meter.view().join() - warmView.join());
+                    warmView.join().since(firstView),
+                    meter.view().join().since(warmView.join()));
         }
     }
 }

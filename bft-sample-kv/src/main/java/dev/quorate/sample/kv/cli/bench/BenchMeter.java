@@ -91,9 +91,18 @@ final class BenchMeter {
                 traffic());
     }
 
-    /** Asks the replicas for the number of their view. */
-    CompletableFuture<Double> view() {
-        return median(status -> status.view().number());
+    /** The numbers of an epoch and of a view in it; not a number if the replicas did not say. */
+    record Views(double epoch, double view) {
+        /** Not a number if another epoch has begun: its views count from 0 again. */
+        double since(Views earlier) {
+            return epoch == earlier.epoch ? view - earlier.view : Double.NaN;
+        }
+    }
+
+    /** Asks the replicas in which view they are. */
+    CompletableFuture<Views> view() {
+        return median(ReplicaStatus::epoch)
+                .thenCombine(median(status -> status.view().number()), Views::new);
     }
 
     private static double cpuMicros(ProcessHandle process) {

@@ -10,7 +10,7 @@ import java.util.function.ToDoubleFunction;
  * @param perSecond how many requests had a result in each second from the start of the load
  * @param failed requests that ended without a result, at any time, except those that were refused
  * @param lastFailure why the last of them did; null if there was none
- * @param warmupViewChanges by how much the view rose in the warm-up; not a number if the replicas did not say
+ * @param warmupViewChanges by how much the view rose in the warm-up; not a number if the replicas did not say, or an epoch ended
  * @param viewChanges the same after the warm-up
  */
 record BenchResult(
