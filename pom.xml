@@ -293,7 +293,7 @@
 
   <profiles>
     <profile>
-      <!-- Every module is checked by Error Prone, and tested with the same four libraries. -->
+      <!-- Every module is tested with the same four libraries. -->
       <id>tests</id>
       <activation>
         <property>
@@ -322,6 +322,10 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <!-- Checks all code with Error Prone and the formatter. .ci/run switches it on. -->
+      <id>lint</id>
       <build>
         <pluginManagement>
           <plugins>
@@ -331,6 +335,12 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerId>javac-with-errorprone</compilerId>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XepDisableWarningsInGeneratedCode</arg>
+                  <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
+                </compilerArgs>
               </configuration>
               <dependencies>
                 <dependency>
@@ -348,6 +358,19 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>
@@ -378,7 +401,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- For bft-sample-kv/kv, which only wants the program: without the checks it is there in a third of the time. -->
+      <!-- For bft-sample-kv/kv, which only wants the program, and none of the libraries for tests. -->
       <id>unchecked</id>
       <activation>
         <property>
@@ -524,12 +547,8 @@
             <compilerArgs>
               <!-- Otherwise Java generates classes when it first joins strings: while clients wait for a new view or epoch. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xlint:all,-processing,-serial,-options</arg>
               <arg>-Werror</arg>
-              <arg>-XepDisableWarningsInGeneratedCode</arg>
-              <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -644,13 +663,6 @@
             <importOrder/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
