@@ -24,27 +24,27 @@
   </developers>
 
   <modules>
-    <module>bft-bom</module>
     <module>bft-crypto</module>
-    <module>bft-crypto-native</module>
     <module>bft-usig</module>
-    <module>bft-usig-testkit</module>
     <module>bft-usig-isolated</module>
-    <module>bft-usig-tpm</module>
     <module>bft-core</module>
-    <module>bft-state-rocksdb</module>
-    <module>bft-junit</module>
-    <module>bft-test-support</module>
     <module>bft-transport</module>
-    <module>bft-trace</module>
-    <module>bft-monitor</module>
-    <module>bft-operator</module>
     <module>bft-sample-kv</module>
     <module>bft-simulator</module>
-    <module>bft-objects</module>
-    <module>bft-store-testkit</module>
-    <module>bft-project-tests</module>
     <module>bft-benchmark</module>
+    <module>extensions/bft-bom</module>
+    <module>extensions/bft-crypto-native</module>
+    <module>extensions/bft-usig-tpm</module>
+    <module>extensions/bft-state-rocksdb</module>
+    <module>extensions/bft-trace</module>
+    <module>extensions/bft-monitor</module>
+    <module>extensions/bft-operator</module>
+    <module>extensions/bft-objects</module>
+    <module>testing/bft-usig-testkit</module>
+    <module>testing/bft-junit</module>
+    <module>testing/bft-test-support</module>
+    <module>testing/bft-store-testkit</module>
+    <module>testing/bft-project-tests</module>
     <module>starter</module>
   </modules>
 
@@ -457,7 +457,7 @@
                     <requireReleaseVersion/>
                     <requireProperty>
                       <property>project.scm.url</property>
-                      <message>Add url and scm of the public repository to pom.xml and bft-bom/pom.xml.</message>
+                      <message>Add url and scm of the public repository to pom.xml and extensions/bft-bom/pom.xml.</message>
                     </requireProperty>
                   </rules>
                 </configuration>

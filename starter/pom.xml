@@ -166,7 +166,7 @@
       <id>inside-quorate</id>
       <activation>
         <file>
-          <exists>${basedir}/../bft-bom/pom.xml</exists>
+          <exists>${basedir}/../extensions/bft-bom/pom.xml</exists>
         </file>
       </activation>
       <properties>

@@ -74,7 +74,7 @@ class LinksAndSnippetsTest {
                 if (dependency.group(1).equals("junit-jupiter")) {
                     assertThat(pom).contains("<junit.version>" + dependency.group(2) + "</junit.version>");
                 } else {
-                    assertThat(Pages.ROOT.resolve(dependency.group(1))).isDirectory();
+                    assertThat(Pages.modules()).anyMatch(module -> module.endsWith(dependency.group(1)));
                     assertThat(pom).contains("<version>" + dependency.group(2) + "</version>");
                 }
                 found++;

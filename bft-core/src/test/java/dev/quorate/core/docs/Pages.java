@@ -40,16 +40,22 @@ final class Pages {
         return read(ROOT.resolve(page)).lines().toList();
     }
 
+    /** The folders of all modules. */
+    static List<Path> modules() {
+        return Pattern.compile("<module>(.+)</module>")
+                .matcher(read(ROOT.resolve("pom.xml")))
+                .results()
+                .map(module -> ROOT.resolve(module.group(1)))
+                .toList();
+    }
+
     /** The Java sources of all modules, below this folder of each. */
     static List<Path> sources(String folder) {
-        try (Stream<Path> modules = Files.list(ROOT)) {
-            return modules.map(module -> module.resolve(folder))
-                    .filter(Files::isDirectory)
-                    .flatMap(sources -> files(sources, ".java").stream())
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return modules().stream()
+                .map(module -> module.resolve(folder))
+                .filter(Files::isDirectory)
+                .flatMap(sources -> files(sources, ".java").stream())
+                .toList();
     }
 
     private static List<Path> files(Path folder, String suffix) {

@@ -1,0 +1,170 @@
+package dev.quorate.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ClusterFolder.Choices;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.junit.Ports;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keeps the alerting rules, Grafana's dashboard and the guide in step with what a replica exports and logs. */
+class MonitoringFilesTest {
+    private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
+    private static final String GUIDE = "docs/guides/monitoring.md";
+    private static final String ALERTS = "starter/deploy/alerts.yaml";
+    private static final String ALERT_TESTS = "starter/deploy/alerts-test.yaml";
+    private static final String GRAFANA = "starter/deploy/grafana.json";
+
+    private static String metrics;
+
+    @BeforeAll
+    static void scrapeAReplica(@TempDir Path dir) throws IOException {
+        ClusterFolder folder = ClusterFolder.create(
+                dir.resolve("cluster"), Choices.of(Protocol.PBFT), List.of("127.0.0.1:" + Ports.next()), 1);
+        InetSocketAddress http = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        ReplicatedService service = new MonitorTest.Echo();
+
+        ReplicaEndpoint endpoint = ReplicaEndpoint.start(http);
+        StoreProvider store = endpoint.timed(FileStore.in(folder.storeDirectory(0)));
+        Replica replica = folder.start(
+                0, service, builder -> builder.listener(endpoint.listener()).storage(store));
+        endpoint.watch(replica);
+
+        URI page = URI.create("http://127.0.0.1:" + endpoint.address().getPort() + "/metrics");
+        try (endpoint;
+                replica;
+                InputStream in = page.toURL().openStream()) {
+            metrics = new String(in.readAllBytes(), UTF_8);
+        }
+    }
+
+    private static String read(String file) throws IOException {
+        return Files.readString(ROOT.resolve(file));
+    }
+
+    /** The first group of each match. */
+    private static List<String> find(String regex, String text) {
+        return Pattern.compile(regex, Pattern.MULTILINE)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .distinct()
+                .toList();
+    }
+
+    /** What is in backticks in the first column of the tables in a section of the guide. */
+    private static List<String> listed(String heading) throws IOException {
+        String section = read(GUIDE).split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+        return find("`([^`]+)`", String.join("\n", find("^\\| (`.*?) \\|", section)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {GUIDE, ALERTS, ALERT_TESTS, GRAFANA})
+    void whatPeopleLookForIsMeasured(String file) throws IOException {
+        List<String> exported = new ArrayList<>(find("^(\\w+)[ {]", metrics));
+        exported.addAll(find("^# TYPE (\\w+)", metrics));
+        assertThat(find("\\b((?:quorate|jvm)_\\w+)", read(file))).isNotEmpty().isSubsetOf(exported);
+    }
+
+    @Test
+    void theGuideListsAllMetrics() throws IOException {
+        assertThat(listed("Metrics"))
+                .containsExactlyInAnyOrderElementsOf(find("^# TYPE (quorate_\\w+)(?<!_seconds_max) ", metrics));
+    }
+
+    @Test
+    void theGuideListsAllStates() throws IOException {
+        assertThat(listed("Health"))
+                .containsAll(Arrays.stream(ReplicaHealth.values())
+                        .map(ReplicaHealth::label)
+                        .toList());
+    }
+
+    @Test
+    void eachAlertIsListedAndTested() throws IOException {
+        List<String> alerts = find("- alert: (\\w+)", read(ALERTS));
+        assertThat(listed("Alerts")).containsExactlyInAnyOrderElementsOf(alerts);
+        assertThat(find("alertname=\"(\\w+)\"", read(ALERT_TESTS))).containsExactlyInAnyOrderElementsOf(alerts);
+    }
+
+    @Test
+    void theWarningsInTheGuideAreLogged() throws IOException {
+        StringBuilder code = new StringBuilder();
+        try (Stream<Path> files = Files.find(ROOT, 3, (path, attributes) -> path.endsWith("src"))) {
+            for (Path main : files.map(src -> src.resolve("main/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                try (Stream<Path> sources =
+                        Files.find(main, Integer.MAX_VALUE, (path, attributes) -> attributes.isRegularFile())) {
+                    for (Path source : sources.toList()) {
+                        code.append(Files.readString(source).replaceAll("\"\\s*\\+ \"", ""));
+                    }
+                }
+            }
+        }
+        assertThat(listed("Warnings in the log")).isNotEmpty().allMatch(warning -> code.indexOf(warning) >= 0);
+    }
+
+    @Test
+    void theAlertsPassTheirTests() throws IOException, InterruptedException {
+        promtool("test", "rules", ROOT.resolve(ALERT_TESTS).toString());
+    }
+
+    @Test
+    void theQueriesOfGrafanaAreValid(@TempDir Path dir) throws IOException, InterruptedException {
+        List<Json> rules = new ArrayList<>();
+        for (Tree panel : Tree.parse(read(GRAFANA)).at("panels").elements()) {
+            for (Tree target : panel.at("targets").elements()) {
+                String query = target.at("expr").text();
+                assertThat(query).as("keeps clusters apart").contains("job=\"$job\"");
+                assertThat(query).as("works at any scrape interval").doesNotContainPattern("rate\\([^)]*\\[\\d");
+                rules.add(new Json()
+                        .with("record", "query" + rules.size())
+                        .with("expr", query.replace("$__rate_interval", "4m")));
+            }
+        }
+        Json file = new Json()
+                .with("groups", List.of(new Json().with("name", "grafana").with("rules", rules)));
+        promtool(
+                "check",
+                "rules",
+                Files.writeString(dir.resolve("rules.yaml"), file.toString()).toString());
+    }
+
+    private static void promtool(String... arguments) throws IOException, InterruptedException {
+        List<String> command =
+                Stream.concat(Stream.of("promtool"), Stream.of(arguments)).toList();
+        Process process;
+        try {
+            process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        } catch (IOException e) {
+            process = abort("promtool is missing: install Debian's package prometheus");
+        }
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+}

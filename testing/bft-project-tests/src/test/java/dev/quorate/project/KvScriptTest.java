@@ -1,0 +1,38 @@
+package dev.quorate.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The scripts build only some modules, and only when a source of these has changed. On a fresh machine, Maven finds no others. */
+final class KvScriptTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"bft-sample-kv/kv", "bft-simulator/simulate"})
+    void theModulesThatAScriptNamesExistAndNeedNoOthers(String script) {
+        String list = Sources.groups("\\nmodules=\\(([^)]+)\\)", Sources.read(Sources.ROOT.resolve(script)))
+                .get(0);
+        List<Path> folders = Sources.groups("(\\S+)", list).stream()
+                .map(Sources.ROOT::resolve)
+                .toList();
+        List<String> names =
+                folders.stream().map(folder -> folder.getFileName().toString()).toList();
+
+        assertThat(folders)
+                .contains(Sources.ROOT.resolve(script).getParent())
+                .isSubsetOf(Sources.modules().values());
+        for (Path folder : folders) {
+            String pom = Sources.read(folder.resolve("pom.xml"));
+            if (script.endsWith("kv")) {
+                pom = pom.replaceAll("(?s)<id>tests</id>.*?</profile>", "");
+            } else {
+                pom = pom.replaceAll("<artifactId>[^<]+</artifactId>\\s*<scope>test", ""); // Maven's -am finds those.
+            }
+            assertThat(Sources.groups("<dependency>\\s*<groupId>dev.quorate</groupId>\\s*<artifactId>(.*?)<", pom))
+                    .as("what %s needs", folder)
+                    .isSubsetOf(names);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package dev.quorate.project;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The Java sources of Quorate's modules. */
+final class Sources {
+    /** Surefire runs in the module's directory. */
+    static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
+
+    private Sources() {}
+
+    /** One file. Its name is qualified, such as {@code dev.quorate.core.Replica}. */
+    record Source(String name, Path file) {
+        String packageName() {
+            return name.substring(0, name.lastIndexOf('.'));
+        }
+
+        boolean isPackageInfo() {
+            return name.endsWith(".package-info");
+        }
+
+        String text() {
+            return read(file);
+        }
+    }
+
+    /** The folder of each module of the build, by its name. */
+    static SortedMap<String, Path> modules() {
+        SortedMap<String, Path> modules = new TreeMap<>();
+        for (String folder : groups("<module>(.+)</module>", read(ROOT.resolve("pom.xml")))) {
+            modules.put(Path.of(folder).getFileName().toString(), ROOT.resolve(folder));
+        }
+        return modules;
+    }
+
+    /** All sources in that folder of each module, such as {@code src/main/java}. */
+    static List<Source> in(String folder) {
+        List<Source> sources = new ArrayList<>();
+        try {
+            for (Path module : modules().values()) {
+                Path base = module.resolve(folder);
+                if (Files.isDirectory(base.resolve("dev"))) {
+                    try (Stream<Path> files = Files.walk(base)) {
+                        files.filter(file -> file.toString().endsWith(".java"))
+                                .forEach(file -> sources.add(new Source(name(base.relativize(file)), file)));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return sources;
+    }
+
+    private static String name(Path relative) {
+        return relative.toString().replaceAll("\\.java$", "").replaceAll("[/\\\\]", ".");
+    }
+
+    /** The first group of each match. */
+    static List<String> groups(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package dev.quorate.project.story;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Versions;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/** One party's machine: its files, the build of {@link Shop} that is installed, and its processes. */
+final class Machine implements AutoCloseable {
+    /**
+     * A build of the program.
+     *
+     * @param before classes that replace those of this release
+     */
+    record Build(Optional<Path> before, boolean inCents) {
+        /** Plays the previous release: this one, compiled to know only level 1. */
+        static Build previous(Path classes) throws IOException {
+            String source = Files.readString(Path.of("../../bft-core/src/main/java/dev/quorate/core/Versions.java"));
+            String earlier = source.replaceFirst("NEWEST_LEVEL = \\d+", "NEWEST_LEVEL = " + Versions.oldestLevel());
+            assertThat(earlier).isNotEqualTo(source);
+            Path file = Files.writeString(Files.createDirectories(classes).resolve("Versions.java"), earlier);
+            assertThat(ToolProvider.getSystemJavaCompiler()
+                            .run(
+                                    null,
+                                    null,
+                                    null,
+                                    "-proc:none",
+                                    "-cp",
+                                    CLASS_PATH,
+                                    "-d",
+                                    classes.toString(),
+                                    file.toString()))
+                    .isZero();
+            return new Build(Optional.of(classes), false);
+        }
+    }
+
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    private static final String CLASS_PATH = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator))
+            .map(entry -> Path.of(entry).toAbsolutePath().toString())
+            .collect(Collectors.joining(File.pathSeparator));
+
+    final String name;
+    final Path disk;
+    private final List<String> enter;
+    private final List<Process> processes = new ArrayList<>();
+    private Build build;
+    private Process replica;
+
+    Machine(String name, Path parent, List<String> enter, Build build) throws IOException {
+        this.name = name;
+        this.disk = Files.createDirectory(parent.resolve(name));
+        this.enter = enter;
+        this.build = build;
+    }
+
+    void install(Build next) {
+        build = next;
+    }
+
+    /** Starts a command in the background, with its output in a file beside the disk. */
+    Process start(Path output, String arguments) throws IOException {
+        List<String> command = new ArrayList<>(enter);
+        command.addAll(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
+        command.add("-D" + Shop.IN_CENTS + "=" + build.inCents());
+        command.addAll(List.of(
+                "-cp", build.before().map(first -> first + File.pathSeparator).orElse("") + CLASS_PATH));
+        command.add(Shop.class.getName());
+        command.addAll(List.of(arguments.split(" ", -1)));
+        Process process = new ProcessBuilder(command)
+                .directory(disk.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
+                .start();
+        processes.add(process);
+        return process;
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    String run(String arguments) throws IOException, InterruptedException {
+        return run(0, arguments);
+    }
+
+    String run(int exitCode, String arguments) throws IOException, InterruptedException {
+        Path output = Files.createTempFile(disk.getParent(), name, ".out");
+        int ended = start(output, arguments).waitFor();
+        String printed = Files.readString(output);
+        assertThat(ended).as("%s: shop %s%n%s", name, arguments, printed).isEqualTo(exitCode);
+        return printed;
+    }
+
+    Path log() {
+        return disk.resolveSibling(name + ".log");
+    }
+
+    Process startReplica(String home, String fingerprint) throws IOException {
+        replica = start(log(), "replica " + home + " " + fingerprint);
+        return replica;
+    }
+
+    /** Sends SIGTERM, and waits. */
+    void stopReplica() throws InterruptedException {
+        assertThat(replica.isAlive()).as("the replica of %s runs", name).isTrue();
+        replica.destroy();
+        replica.waitFor();
+    }
+
+    /** Copies a file to another party, under another name there. */
+    void send(String file, Machine to, String as) throws IOException {
+        Files.copy(disk.resolve(file), to.disk.resolve(as), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    void wipe() throws IOException {
+        try (Stream<Path> files = Files.walk(disk)) {
+            for (Path file : files.skip(1).sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    /** Kills all its processes. */
+    @Override
+    public void close() {
+        processes.forEach(Process::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
+    }
+}
