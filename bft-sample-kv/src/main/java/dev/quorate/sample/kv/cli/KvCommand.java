@@ -1,32 +1,15 @@
 package dev.quorate.sample.kv.cli;
 
-import dev.quorate.operator.backup.BackupCommand;
-import dev.quorate.operator.backup.RestoreCommand;
-import dev.quorate.operator.backup.SeedCommand;
-import dev.quorate.operator.backup.VerifyBackupCommand;
-import dev.quorate.operator.backup.VerifyCommand;
-import dev.quorate.operator.change.AdminsCommand;
-import dev.quorate.operator.change.ApplyCommand;
-import dev.quorate.operator.change.ClientsCommand;
-import dev.quorate.operator.change.KeysCommand;
-import dev.quorate.operator.change.LimitsCommand;
-import dev.quorate.operator.change.MembersCommand;
-import dev.quorate.operator.change.ProtocolCommand;
-import dev.quorate.operator.change.SignCommand;
-import dev.quorate.operator.change.UpgradeCommand;
-import dev.quorate.operator.found.CardCommand;
-import dev.quorate.operator.found.FingerprintCommand;
-import dev.quorate.operator.found.JoinCommand;
-import dev.quorate.operator.status.DashCommand;
-import dev.quorate.operator.status.MayStopCommand;
-import dev.quorate.operator.status.StatusCommand;
-import dev.quorate.operator.status.TopCommand;
-import dev.quorate.operator.usig.UsigCommand;
+import dev.quorate.operator.OperatorCommand;
+import dev.quorate.operator.found.FoundCommand;
+import dev.quorate.operator.found.InitCommand;
 import dev.quorate.sample.kv.cli.bench.BenchCommand;
 import dev.quorate.sample.kv.cli.demo.DemoCommand;
 import dev.quorate.sample.kv.cli.demo.PlayCommand;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,47 +35,30 @@ import picocli.CommandLine.Spec;
             "3:the key is not there, or the condition of cas did not hold"
         })
 final class KvCommand extends KvProgram implements Runnable {
+    /** The operators' commands that the store extends. */
+    private static final Map<Class<?>, Class<?>> EXTENDED =
+            Map.of(InitCommand.class, KvInitCommand.class, FoundCommand.class, KvFoundCommand.class);
+
     /** All commands, in the order of the help. */
-    static final List<Class<?>> COMMANDS = List.of(
-            DemoCommand.class,
-            PlayCommand.class,
-            KvInitCommand.class,
-            CardCommand.class,
-            KvFoundCommand.class,
-            FingerprintCommand.class,
-            JoinCommand.class,
-            UsigCommand.class,
-            ReplicaCommand.class,
-            StatusCommand.class,
-            MayStopCommand.class,
-            MembersCommand.class,
-            ClientsCommand.class,
-            KeysCommand.class,
-            LimitsCommand.class,
-            ProtocolCommand.class,
-            UpgradeCommand.class,
-            AdminsCommand.class,
-            SignCommand.class,
-            ApplyCommand.class,
-            TopCommand.class,
-            DashCommand.class,
-            VerifyCommand.class,
-            BackupCommand.class,
-            VerifyBackupCommand.class,
-            RestoreCommand.class,
-            SeedCommand.class,
-            MigrateCommand.class,
-            PutCommand.class,
-            GetCommand.class,
-            DeleteCommand.class,
-            CasCommand.class,
-            ScanCommand.class,
-            WatchCommand.class,
-            CheckProofCommand.class,
-            SizeCommand.class,
-            ShellCommand.class,
-            BenchCommand.class,
-            WorkloadCommand.class);
+    static final List<Class<?>> COMMANDS = Stream.<Stream<Class<?>>>of(
+                    Stream.of(DemoCommand.class, PlayCommand.class, ReplicaCommand.class),
+                    Stream.of(OperatorCommand.class.getAnnotation(Command.class).subcommands())
+                            .map(command -> EXTENDED.getOrDefault(command, command)),
+                    Stream.of(
+                            MigrateCommand.class,
+                            PutCommand.class,
+                            GetCommand.class,
+                            DeleteCommand.class,
+                            CasCommand.class,
+                            ScanCommand.class,
+                            WatchCommand.class,
+                            CheckProofCommand.class,
+                            SizeCommand.class,
+                            ShellCommand.class,
+                            BenchCommand.class,
+                            WorkloadCommand.class))
+            .flatMap(commands -> commands)
+            .toList();
 
     @Spec
     private CommandSpec spec;
