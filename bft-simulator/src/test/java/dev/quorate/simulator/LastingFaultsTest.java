@@ -51,6 +51,7 @@ final class LastingFaultsTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("T7 a state of many parts is fetched over narrow links while others crash")
+    @Tag("long")
     void t7LongStateTransfer(Protocol protocol) {
         happens(protocol, has(Fault.Kind.NARROW_LINKS), "replica has fetched a state of many parts");
     }

@@ -47,6 +47,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void realSignaturesDoAsWell() {
         SimulationResult result = Simulation.ofRegisters()
                 .signatures("ed25519-bc")
@@ -60,6 +61,7 @@ final class SimulationTest {
     /** It handles its own earlier messages only once it has the state, but they bind it from the start. */
     @ParameterizedTest
     @ValueSource(longs = {5389, 8249, 9266})
+    @Tag("long")
     void whoRestartsWithoutTheStateKeepsItsWord(long seed) {
         recorded().protocol(Protocol.MINBFT).run(seed).requireHolds();
     }
@@ -80,6 +82,7 @@ final class SimulationTest {
 
     /** They once forgot messages that the next epoch needed, as if their stores were of an earlier release. */
     @Test
+    @Tag("long")
     void allRestartBetweenTwoEndsOfEpochs() {
         recorded().protocol(Protocol.MINBFT).run(40795).requireHolds();
     }
@@ -143,12 +146,14 @@ final class SimulationTest {
 
     /** Only a liar has the state. The other two once answered each "I do not have it" with sixteen new requests. */
     @Test
+    @Tag("long")
     void replicasThatLackAStateDoNotFloodEachOther() {
         recorded().protocol(Protocol.MINBFT).manyChanges().run(39680).requireHolds();
     }
 
     /** A replica restarts with a newer cluster.yaml than its store has. It once used its counter a second time. */
     @Test
+    @Tag("long")
     void aTrustedCounterDoesNotGoBackWithANewerFile() {
         recorded().protocol(Protocol.MINBFT).manyChanges().run(45).requireHolds();
     }

@@ -113,6 +113,7 @@ final class StrategiesTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaThatRepeatsAVoteForEverIsCaught() {
         Simulation broken = on(Protocol.MINBFT).cores(new CoreFactory() {
             @Override

@@ -23,6 +23,7 @@ import dev.quorate.testing.Counter;
 import dev.quorate.testing.Patience;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ class AwayDuringChangeTest {
 
     /** Then it has another id, by which the others know it. */
     @Test
+    @Tag("long")
     void aReplicaComesBackThoughAnotherOneHasLeft() throws Exception {
         open(5);
         comesBack(4, false, change -> change.removeReplica(new ReplicaId(0)));

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -74,6 +75,7 @@ class ChangingClusterTest {
 
     @Test
     @DisplayName("R4: a replica gets another key, and restarts with it")
+    @Tag("long")
     void r4AReplicaGetsAnotherKey() throws Exception {
         PublicKey key = ClusterFolder.newKey(ClusterFolder.next(folder.replicaKey(2)));
         ClusterConfig next = cluster.change(change -> change.replicaKey(new ReplicaId(2), key));
@@ -92,6 +94,7 @@ class ChangingClusterTest {
     }
 
     @Test
+    @Tag("long")
     void r4AClientGetsOtherKeysAndItsSessionGoesOn() throws Exception {
         for (int round = 0; round < 2; round++) {
             PublicKey key = ClusterFolder.newKey(ClusterFolder.next(folder.clientKey(0)));
@@ -120,6 +123,7 @@ class ChangingClusterTest {
 
     /** Otherwise all of them would have to connect anew at the same moment. */
     @Test
+    @Tag("long")
     void clientsStayConnected() throws Exception {
         try (TestPeer client = TestPeer.member(first, first.port(0), first.client(2), 1)) {
             for (int requests : new int[] {17, 18}) {
@@ -134,6 +138,7 @@ class ChangingClusterTest {
 
     /** It has one connection to each replica, over which it is told of one epoch after the other. */
     @Test
+    @Tag("long")
     void aClientThatMissedManyChangesFollowsAtOnce() throws Exception {
         ClusterConfig last = cluster.config();
         for (int requests : new int[] {1, 2, 3, 4, 5, 6, 7, 8}) {

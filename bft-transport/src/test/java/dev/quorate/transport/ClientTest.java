@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLServerSocket;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client's side of things. */
@@ -54,6 +55,7 @@ class ClientTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaGetsAllThatIsUnderWayHoweverLargeItIs() throws IOException {
         // No retransmission helps.
         ClusterKeys patient = ClusterKeys.of(

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -141,6 +142,7 @@ class ConfigurationsThatDifferTest {
     }
 
     @Test
+    @Tag("long")
     void twoRemovedReplicasDoNotKeepEachOtherRunning() throws IOException {
         try (TestCluster cluster = TestCluster.of(Counter::new)
                 .protocol(Protocol.MINBFT)
@@ -162,6 +164,7 @@ class ConfigurationsThatDifferTest {
     }
 
     @Test
+    @Tag("long")
     void itAlsoStopsIfItsPeersHaveForgottenIt() throws IOException {
         try (TestCluster cluster = without(4, Protocol.PBFT)) {
             ClusterConfig before = cluster.config();

@@ -7,6 +7,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ class NewVersionTest {
 
     /** The way out if some replicas have stored the results of one version, and some those of the other. */
     @Test
+    @Tag("long")
     void changedResultsCanBeAcceptedAndBindFromThenOn() {
         try (TestCluster cluster = withDeposits(Protocol.PBFT)) {
             killInOrder(cluster);
@@ -71,6 +73,7 @@ class NewVersionTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void otherwiseTheReplicasStopAndTheOldVersionMakesWay(Protocol protocol) {
         try (TestCluster cluster = withDeposits(protocol)) {
             int n = cluster.config().n();

@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -117,6 +118,7 @@ class ServiceVersionsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aReplicaWhoseCodeIsTooOldStopsAndSaysSo(Protocol protocol) {
         try (TestCluster cluster = TestCluster.of(Cents::new).protocol(protocol).open()) {
             cluster.stop(1);
@@ -137,6 +139,7 @@ class ServiceVersionsTest {
     }
 
     @Test
+    @Tag("long")
     void aMigrationThatFailsStopsTheReplicasAndRunsAgainWhenItIsCorrected() {
         class Broken extends Cents {
             @Override
@@ -165,6 +168,7 @@ class ServiceVersionsTest {
 
     /** Too few replicas migrate for the epoch to end. The state that they store is of this epoch, and of the next version. */
     @Test
+    @Tag("long")
     void aReplicaThatHasMigratedRestartsBeforeTheEpochEnds() {
         CountDownLatch migrated = new CountDownLatch(2);
         class Early extends Cents {
@@ -211,6 +215,7 @@ class ServiceVersionsTest {
 
     /** The new code would read the old state in its own format, and never migrate it. */
     @Test
+    @Tag("long")
     void aVersionCannotBeRaisedOrLoweredByEditingTheFile() {
         for (int version = 0; version <= 1; version++) {
             try (TestCluster cluster = TestCluster.of(Cents::new)

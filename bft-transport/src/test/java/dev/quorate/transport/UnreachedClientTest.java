@@ -28,6 +28,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that the replicas do not hear, or do not want. */
@@ -103,6 +104,7 @@ class UnreachedClientTest {
 
     @Test
     @DisplayName("N5 All connections die silently, also those between replicas, and the next request is answered")
+    @Tag("long")
     void n5SilentConnectionsBetweenReplicasAreReplacedToo() throws Exception {
         cluster = TestCluster.of(Counter::new)
                 .limit(Limit.CLIENT_TIMEOUT, 600_000)

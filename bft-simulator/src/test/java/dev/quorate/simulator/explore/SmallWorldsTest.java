@@ -16,32 +16,16 @@ final class SmallWorldsTest {
         return SmallWorlds.all();
     }
 
-    /** Each kind of world in both protocols, with the liars that can do most harm in it. */
+    /** Three kinds of world in each protocol. The long tests search all worlds, and deeper. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(
             strings = {
                 "pbft/one-view-change/liar-0",
-                "pbft/one-view-change/liar-1",
-                "pbft/two-view-changes/liar-2",
-                "pbft/crash/liar-1",
                 "pbft/checkpoint/liar-1",
-                "pbft/transfer/liar-0",
-                "pbft/catch-up/liar-1",
-                "pbft/every-type/liar-0",
-                "pbft/epoch-transfer/liar-1",
-                "pbft/rejoin/no-liar",
                 "pbft/client/liar-0",
                 "minbft/one-view-change/liar-0",
-                "minbft/one-view-change/liar-1",
-                "minbft/two-view-changes/liar-2",
                 "minbft/crash/liar-1",
-                "minbft/checkpoint/liar-1",
-                "minbft/transfer/liar-0",
-                "minbft/map-checkpoint/liar-2",
-                "minbft/catch-up/liar-1",
-                "minbft/every-type/liar-0",
-                "minbft/epoch/liar-2",
-                "minbft/client/liar-0"
+                "minbft/epoch/liar-2"
             })
     void everyHistoryWithOneDisturbanceHolds(String name) {
         holds(SearchTest.world(name), Depth.QUICK);

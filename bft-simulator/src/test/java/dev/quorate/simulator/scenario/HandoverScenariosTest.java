@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,7 @@ final class HandoverScenariosTest {
      */
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void r5AReplicaThatFetchesTheLastStateGoesOnWithTheConfigurationOfTheOthers(Protocol protocol) {
         int n = protocol == Protocol.PBFT ? 4 : 3;
         int lagging = n - 1;

@@ -8,6 +8,7 @@ import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.node.CoreFactory;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,7 @@ final class MinBftScenariosTest {
     /** Of 51380: a replica alone in a higher view forgot the order of the lower one, in which the others went on. */
     @ParameterizedTest(name = "seed {0}, which failed once")
     @ValueSource(longs = 51380)
+    @Tag("long")
     void seedsThatFailedOnce(long seed) {
         Simulation.ofRegisters().mild().protocol(Protocol.MINBFT).run(seed).requireHolds();
     }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -42,6 +43,7 @@ class PrimaryThatEndsEpochsTest {
 
     @Test
     @DisplayName("P5 a primary that orders no request is replaced")
+    @Tag("long")
     void p5APrimaryThatOrdersNoRequestIsReplaced() throws InvalidKeyException {
         play(false);
     }

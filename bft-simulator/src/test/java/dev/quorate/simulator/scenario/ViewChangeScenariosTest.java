@@ -3,6 +3,7 @@ package dev.quorate.simulator.scenario;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -68,6 +69,7 @@ final class ViewChangeScenariosTest {
 
     @Test
     @DisplayName("V9 the same in MinBFT: three primaries are dead, and much later a fourth dies")
+    @Tag("long")
     void v9AfterDeadPrimaries() {
         ViewChangeScripts.v9AfterDeadPrimaries(CoreFactory.PRODUCTION);
     }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What was written for the names that tracing had in the simulator still works, and shows the same. */
@@ -19,6 +20,7 @@ class FormerNamesTest {
     private static final Map<String, String> FACTS = Map.of("seed", "3");
 
     @Test
+    @Tag("long")
     void aRunIsShownAsUnderTheNewNames() throws IOException {
         BoundedTrace former = new BoundedTrace(500);
         dev.quorate.trace.BoundedTrace recorder = new dev.quorate.trace.BoundedTrace(500);

@@ -12,6 +12,7 @@ import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.testing.Counter;
 import dev.quorate.transport.WithFee;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,7 @@ class TestClusterTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void anotherVersionOpensANamedFolderOnOtherPorts(Protocol protocol, @TempDir Path folder) {
         int port;
         try (TestCluster first = counters().protocol(protocol).folder(folder).open()) {

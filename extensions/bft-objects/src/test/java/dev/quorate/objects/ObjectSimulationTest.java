@@ -124,6 +124,7 @@ class ObjectSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void hostileValuesReachAnObjectWithStoredCollectionsAndRecordsThatCheck() {
         Set<Object> seen = new HashSet<>();
         ObjectSimulation.of(Till.class, () -> new Recording(seen)).requireHolds(2);

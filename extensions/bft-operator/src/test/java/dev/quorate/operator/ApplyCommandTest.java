@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ApplyCommandTest {
@@ -20,6 +21,7 @@ class ApplyCommandTest {
 
     /** A replica may have failed since the first administrator made the change. */
     @Test
+    @Tag("long")
     void aSignedChangeWaitsUntilAQuorumOfTheNextConfigurationWorks() throws Exception {
         try (TestCluster cluster = TestCluster.of(Nothing::new)
                 .clients(1)

@@ -32,6 +32,7 @@ class ChangeOutcomeTest {
     private final Terminal terminal = new Terminal();
 
     @Test
+    @Tag("long")
     void aRotationStopsAtTheFirstReplicaThatCannotReadItsNewKey() throws Exception {
         try (TestCluster cluster = TestCluster.of(Nothing::new)
                 .clients(1)

@@ -103,6 +103,7 @@ class RotateCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaThatIsAwayIsNamedAndComesBackWithTheNewConfiguration() throws Exception {
         try (TestCluster cluster =
                 TestCluster.of(Nothing::new).clients(1).manualStart().open()) {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,7 @@ class SlipsOfOperatorsTest {
     }
 
     @Test
+    @Tag("long")
     void aClientDoesNotRevokeItselfAndARevokedKeyIsNotUsedAgain() throws IOException {
         terminal.expect(0, "clients", "add", dir);
         assertThat(terminal.expect(2, "clients", "revoke", dir, "0")).contains("--client");

@@ -39,7 +39,7 @@ public final class Main {
     }
 
     /** Only the command that was typed, if there is one: to know them all takes a fifth of a replica's start. */
-    private static List<Class<?>> typed(String... args) {
+    static List<Class<?>> typed(String... args) {
         List<Class<?>> typed = KvCommand.COMMANDS.stream()
                 .filter(each -> args.length > 0 && KvCommand.nameOf(each).equals(args[0]))
                 .toList();

@@ -190,6 +190,7 @@ class EarlierReleasesTest {
     /** The first thing that an operator does after the upgrade. MinBFT has not ordered the starts of its streams yet. */
     @ParameterizedTest
     @ValueSource(strings = {"4e7a5d6-pbft", "4e7a5d6-minbft", "4e7a5d6-minbft-long", "4e7a5d6-minbft-rejoined"})
+    @Tag("long")
     void theClusterGetsAnAdministratorRightAfterTheUpgrade(String release) throws Exception {
         KvFolder folder = unpack(release);
         start(folder);

@@ -142,6 +142,7 @@ class RestoreCommandTest {
     /** The commands of docs/guides/restoring.md. */
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @Tag("long")
     void eachPartyRestoresAtHome(Protocol protocol) throws Exception {
         try (TestCluster old = cluster(protocol)) {
             fill(old, 0, KEYS, 10);
@@ -259,6 +260,7 @@ class RestoreCommandTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @Tag("long")
     void aSeededReplicaFetchesLessAndStillRejoins(Protocol protocol) throws Exception {
         try (TestCluster cluster = cluster(protocol)) {
             fill(cluster, 0, 24, 20_000);

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the guide to objects shows without a cluster. */
@@ -32,6 +33,7 @@ class LedgerTest {
     }
 
     @Test
+    @Tag("long")
     void survivesFaultsAndHostileCalls() {
         ObjectSimulation.of(Accounts.class, Ledger::new).requireHolds(4);
     }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,10 +26,10 @@ class DocumentedCommandsTest {
             "(?:^|`|java -jar )(?:[a-z/-]+/)?(kv|simulate|usig-isolated.jar) ([^`#\n]+)(?:#.*)?(?:`|$)",
             Pattern.MULTILINE);
 
-    private static final Map<String, Supplier<CommandLine>> PROGRAMS = Map.of(
+    private static final Map<String, Function<String, CommandLine>> PROGRAMS = Map.of(
             "kv", DocumentedCommandsTest::kv,
-            "simulate", () -> new CommandLine(new dev.quorate.simulator.cli.Main()),
-            "usig-isolated.jar", () -> new CommandLine(new dev.quorate.usig.isolated.Main()));
+            "simulate", arguments -> new CommandLine(new dev.quorate.simulator.cli.Main()),
+            "usig-isolated.jar", arguments -> new CommandLine(new dev.quorate.usig.isolated.Main()));
 
     @Test
     void everyCommandIsUnderstood() throws IOException {
@@ -49,9 +49,9 @@ class DocumentedCommandsTest {
         assertThat(understood).isGreaterThan(20);
     }
 
-    private static CommandLine kv() {
+    private static CommandLine kv(String arguments) {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        return Main.commands(nowhere, nowhere, CommandLine.defaultFactory(), KvCommand.COMMANDS);
+        return Main.commands(nowhere, nowhere, CommandLine.defaultFactory(), Main.typed(arguments.split(" ", 2)));
     }
 
     private static List<Path> pages() throws IOException {
@@ -66,7 +66,7 @@ class DocumentedCommandsTest {
         if (arguments.contains("[")) {
             return true; // It describes several commands.
         }
-        CommandLine parser = PROGRAMS.get(program).get();
+        CommandLine parser = PROGRAMS.get(program).apply(arguments);
         try {
             parser.parseArgs(arguments
                     .replaceAll("\\bN\\b", "0")
