@@ -176,6 +176,7 @@ final class WaitingClients {
     private long ownWorkNanos(Limits limits) {
         NodeTiming timing = plan.timing();
         return limits.get(Limit.WINDOW) * (timing.maxExecutionNanos() + timing.maxSyncNanos())
-                + timing.maxSnapshotNanos();
+                + timing.maxSnapshotNanos()
+                + plan.stateParts() * timing.maxSyncNanos();
     }
 }

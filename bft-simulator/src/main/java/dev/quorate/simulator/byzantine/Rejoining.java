@@ -57,7 +57,9 @@ final class Rejoining implements Behaviour {
 
     @Override
     public List<Outgoing> idle(Adversary adversary) {
-        if (!adversary.equals(current) || (isPrimary && !alsoAsPrimary)) {
+        // Its own protocol gets the REJOIN unvalidated, so the id has to be a member's, also after one has left.
+        boolean isMember = adversary.config().hasReplica(adversary.self().value());
+        if (!adversary.equals(current) || !isMember || (isPrimary && !alsoAsPrimary)) {
             return List.of();
         }
         Verified<Rejoin> rejoin = adversary.sealer().seal(rejoin(adversary));

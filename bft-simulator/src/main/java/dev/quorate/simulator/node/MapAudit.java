@@ -51,6 +51,9 @@ final class MapAudit implements Checker {
     /** The maps of all states that the replica has stored. */
     private final NavigableMap<SequenceNumber, Optional<MapRoot>> states = new TreeMap<>();
 
+    /** Whether it installs a state that it has stored before, as at an epoch's beginning. It needs no older one meanwhile. */
+    private boolean isReinstalling;
+
     /** For each state that a peer has leased, the bound of the last release that spared it. */
     private final Map<SequenceNumber, SequenceNumber> spared = new TreeMap<>();
 
@@ -81,6 +84,7 @@ final class MapAudit implements Checker {
     /** The replica stores a state. An engine never loses a write without all later ones, so the root answers for the map. */
     Optional<Violation> keeps(SequenceNumber at, StateImage image) {
         states.put(at, image.map());
+        isReinstalling = false;
         judgedAt = -1;
         return image.map()
                 .map(root -> keyOf(root.node()))
@@ -124,6 +128,7 @@ final class MapAudit implements Checker {
             isFetching = false;
             fetched = done.stable();
         } else if (effect instanceof Effect.InstallState install) {
+            isReinstalling = states.containsKey(install.sequenceNumber());
             // After a repair, the replica no longer holds its later states.
             states.tailMap(install.sequenceNumber(), true)
                     .forEach((at, map) -> map.ifPresent(root -> replaced.put(root, at)));
@@ -155,7 +160,10 @@ final class MapAudit implements Checker {
 
     @Override
     public Optional<Violation> finish() {
-        if (mayBeDamaged || states.isEmpty() || replica.status().isEmpty()) {
+        if (mayBeDamaged
+                || isReinstalling
+                || states.isEmpty()
+                || replica.status().isEmpty()) {
             return Optional.empty();
         }
         SequenceNumber stable = replica.status().orElseThrow().stable();
