@@ -186,6 +186,19 @@ final class SimulationTest {
         assertThat(reduced.replay()).contains("--limit-faults none").contains("--limit-clients 1");
     }
 
+    /** Replica 3 leaves a view while it fetches the state, whose starts lie beyond that VIEW-CHANGE. Then it restarts. */
+    @Test
+    void aViewChangeBindsAReplicaThatHasNeverHandledIt() {
+        Coverage coverage = Simulation.ofRegisters()
+                .protocol(Protocol.MINBFT)
+                .run(25)
+                .requireHolds()
+                .coverage();
+
+        assertThat(coverage.of("notice: StateTransferFinished")).isPositive();
+        assertThat(coverage.of("notice: ViewLeft")).isPositive();
+    }
+
     @Test
     @Tag("long")
     void runsMeetFaultsOfEveryKind() {

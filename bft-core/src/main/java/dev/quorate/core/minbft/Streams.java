@@ -104,7 +104,16 @@ final class Streams {
     private void onCertified(Verified<ReplicaMessage> message) {
         persist(message);
         parts.effects.add(new Effect.Broadcast(message));
+        noteOwn(message); // A replica without the state may never handle it: the state's starts can lie beyond it.
         accept(message);
+    }
+
+    private void noteOwn(Verified<? extends ReplicaMessage> message) {
+        if (newestOwn
+                .filter(newest -> newest.ui().place() > message.ui().place())
+                .isEmpty()) {
+            newestOwn = Optional.of(message);
+        }
     }
 
     /** Whether a message waits for its UI. */
@@ -195,7 +204,7 @@ final class Streams {
         stream.advance(counts, beginning);
         handled++;
         if (stream.of.equals(parts.self)) {
-            newestOwn = Optional.of(said);
+            noteOwn(said);
         } else {
             persist(said);
         }
