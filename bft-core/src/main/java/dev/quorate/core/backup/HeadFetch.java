@@ -107,10 +107,10 @@ final class HeadFetch {
         }
     }
 
-    /** Whether a correct replica holds a checkpoint for another backup, and none has brought this one's. */
+    /** Whether so many replicas hold a checkpoint for another backup that no correct one may be left to serve this one. */
     boolean isBlocked() {
         boolean isSettled = blocker().isPresent() || channel.nowMillis() >= nextRoundMillis;
-        return certificate.isEmpty() && busy.size() > config.f() && isSettled;
+        return certificate.isEmpty() && busy.size() >= config.n() - config.f() && isSettled;
     }
 
     /** The client whose backup blocks this one, if a correct replica has named it. */

@@ -261,6 +261,19 @@ class RunningBackupTest {
     }
 
     @Test
+    void replicasThatHaveMissedTheEndOfAnotherBackupDoNotBlockItWhileOthersServe() throws Exception {
+        all((fetch, right) -> {
+            boolean isBusy = right.replica().value() < 2;
+            BackupPart busy = BackupPart.busy(right.replica(), fetch.id(), new ClientId(7));
+            replicas.deliver(isBusy ? busy : right, isBusy ? 1 : DELAY_MILLIS);
+        });
+
+        assertTakesTheState();
+
+        assertThat(retries).isEmpty();
+    }
+
+    @Test
     void itGivesUpInTimeAndLeavesNoFile() {
         all((fetch, right) -> {
             if (fetch.nodes().isEmpty()) {

@@ -28,6 +28,9 @@ import java.util.Optional;
  * Holds one checkpoint for a client that takes a backup, and gives it the parts. The client's request is ordered, so all replicas
  * hold the same checkpoint, however fast they move on. The mode does not matter, because the client verifies every part.
  *
+ * <p>A hold excludes other backups only once its session has asked for something. A replica that lags, or replays its log, executes
+ * the request after that backup has ended, and nobody would end this hold.
+ *
  * <p>Bounds: one session is served at a time, until it has not asked for {@code clientTimeoutMillis}. It gets about {@value
  * #BYTES_IN_AN_INTERVAL} bytes in a status interval, and the engine reads at most {@value #MAX_READS} parts for it at a time. Peers
  * have a lease and budgets of their own: see {@link StateSource}.
@@ -48,6 +51,7 @@ final class BackupSource {
         private StableCertificate certificate;
 
         private long askedAtTick;
+        private boolean isUsed;
 
         private Hold(RequestId request, SequenceNumber at) {
             this.request = request;
@@ -102,7 +106,7 @@ final class BackupSource {
     /** After every event: holds the checkpoint of a request that was just executed, and keeps its certificate. */
     void update() {
         for (CheckpointRequests.ForBackup request : requests.takeBackups()) {
-            if (hold == null || hold.isFor(request.id())) {
+            if (hold == null || !hold.isUsed || hold.isFor(request.id())) {
                 replaceHold(new Hold(request.id(), request.checkpoint()));
                 hold.askedAtTick = tick;
             }
@@ -139,6 +143,7 @@ final class BackupSource {
             replaceHold(null);
         } else {
             hold.askedAtTick = tick;
+            hold.isUsed = true;
             serve(fetch);
         }
     }

@@ -164,6 +164,8 @@ class BackupSourceTest {
     void oneSessionHasTheHoldAndOnlyThatOneCanMoveOrEndIt() {
         order(FIRST, 70);
         reach(128);
+        head(FIRST, 128);
+
         for (RequestId other : List.of(OTHER_SESSION, OTHER_CLIENT)) {
             order(other, 130);
             assertThat(head(other, 128)).isEqualTo(BackupPart.busy(SELF, other, FIRST.client()));
@@ -173,6 +175,19 @@ class BackupSourceTest {
 
         order(FIRST, 131);
 
+        assertThat(checkpoints.states().leased()).containsExactly(seq(192));
+    }
+
+    @Test
+    void aBackupThatHadEndedBeforeThisReplicaExecutedItsRequestBlocksNoOther() {
+        send(FIRST, Kind.END, 128, 0, List.of());
+        order(FIRST, 70);
+        reach(128);
+
+        order(OTHER_CLIENT, 130);
+        reach(192);
+
+        assertThat(head(OTHER_CLIENT, 192).content()).isNotEqualTo(Bytes.EMPTY);
         assertThat(checkpoints.states().leased()).containsExactly(seq(192));
     }
 

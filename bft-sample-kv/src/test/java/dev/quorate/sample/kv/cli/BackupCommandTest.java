@@ -78,6 +78,7 @@ class BackupCommandTest {
 
     private static Cli.Ended ends(int exitCode, String... args) {
         Cli.Ended ended = Cli.run(args);
+        System.err.print(ended.err()); // A backup that starts over says why, and still succeeds.
         assertThat(ended.exitCode()).as(ended.err()).isEqualTo(exitCode);
         return ended;
     }
