@@ -12,6 +12,7 @@ import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -109,6 +110,9 @@ final class RestoredFolder {
         List<PublicKey> administrators = config.administrators().keys();
         for (int number = 0; number < administrators.size(); number++) {
             copy(administrators.get(number), folder.administratorKey(number));
+        }
+        if (PrivateFiles.exists(folder.configFile())) {
+            throw new FileAlreadyExistsException(folder.configFile().toString());
         }
         DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
     }
