@@ -64,9 +64,7 @@ final class Rejoining implements Behaviour {
         }
         Verified<Rejoin> rejoin = adversary.sealer().seal(rejoin(adversary));
         unheard = Optional.of(rejoin);
-        return adversary.others().stream()
-                .map(peer -> Outgoing.of(peer, rejoin))
-                .toList();
+        return adversary.toOthers(rejoin);
     }
 
     /** In MinBFT it names the next generation of its USIG, but goes on with this one until the epoch has ended. */

@@ -160,14 +160,12 @@ final class MapAudit implements Checker {
 
     @Override
     public Optional<Violation> finish() {
-        if (mayBeDamaged
-                || isReinstalling
-                || states.isEmpty()
-                || replica.status().isEmpty()) {
+        if (mayBeDamaged || states.isEmpty() || replica.status().isEmpty()) {
             return Optional.empty();
         }
         SequenceNumber stable = replica.status().orElseThrow().stable();
-        return states.tailMap(stable.isAfter(states.lastKey()) ? states.lastKey() : stable, true).keySet().stream()
+        SequenceNumber needed = stable.isAfter(states.lastKey()) && !isReinstalling ? states.lastKey() : stable;
+        return states.tailMap(needed, true).keySet().stream()
                 .flatMap(at -> flawOf(at).stream())
                 .map(flaw -> "holds " + flaw)
                 .findFirst()

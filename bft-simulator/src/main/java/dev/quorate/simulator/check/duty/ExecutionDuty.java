@@ -108,14 +108,14 @@ final class ExecutionDuty extends Duty {
             run.breaks(Invariant.WINDOW, "executes " + at + " while its stable checkpoint is " + run.stable);
         }
         scheduled = at;
+        run.scheduledBatch = afterVoid.isAfter(at) ? Optional.empty() : run.knows.committedBatch(at);
         if (afterVoid.isAfter(at)) {
             if (!batch.requests().isEmpty()) {
                 run.breaks(Invariant.EXECUTES_IN_ORDER, "executes " + batch.requests() + " at the void position " + at);
             }
             return;
         }
-        run.knows
-                .committedBatch(at)
+        run.scheduledBatch
                 .filter(committed -> contains(committed, batch.requests()))
                 .ifPresentOrElse(
                         committed -> afterVoid = run.knows.after(at, committed.digest()),

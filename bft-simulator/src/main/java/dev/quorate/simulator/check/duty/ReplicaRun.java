@@ -5,6 +5,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReplicaMessage;
@@ -37,6 +38,8 @@ final class ReplicaRun {
     Optional<Beginning> beginning = Optional.empty();
 
     SequenceNumber stable;
+    /** The committed batch at the position that it has scheduled last; empty if that position is void. */
+    Optional<Batch> scheduledBatch = Optional.empty();
     /** Whether it has found its state wrong or damaged. */
     boolean hasDiverged;
 
