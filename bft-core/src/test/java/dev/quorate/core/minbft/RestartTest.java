@@ -10,6 +10,7 @@ import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Set;
@@ -195,6 +196,38 @@ final class RestartTest extends History {
         cluster.cutOff(0);
         cluster.execute(2);
         assertThat(machine(2).executed).hasSize(37);
+    }
+
+    /** All leave the view of this primary. */
+    private void replace(int primary) {
+        cluster.machines().forEach(machine -> machine.on(new Event.PeerDisconnected(new ReplicaId(primary))));
+        cluster.machines().forEach(machine -> machine.on(new Event.PeerConnected(new ReplicaId(primary))));
+        cluster.tick(5);
+    }
+
+    /** The starts of that state lie beyond its VIEW-CHANGE, so it never handles that. */
+    @Test
+    void c5AReplicaThatLeavesAViewBeforeItHasAStateRestartsInTheLaterOne() {
+        begin(3);
+        replace(0);
+        Set<MessageType> heard = Set.of(MessageType.MIN_STATUS, MessageType.STABLE, MessageType.REQ_VIEW_CHANGE);
+        cluster.lose((from, to, type) -> type == MessageType.FETCH_STATE || (to == 0 && !heard.contains(type)));
+        cluster.execute(12);
+        cluster.tick(20);
+        machine(0).restart();
+        replace(1);
+        assertThat(said(machine(0), MinViewChange.class)).hasSize(2);
+
+        cluster.execute(40);
+        cluster.tick(20);
+        cluster.lose((from, to, type) -> to == 0 && !CHECKPOINTS.contains(type));
+        cluster.tick(20);
+        assertThat(machine(0).executed).hasSizeGreaterThan(40);
+        machine(0).notices.clear();
+        machine(0).restart();
+
+        assertThat(notices(machine(0), Notice.ViewLeft.class)).isEmpty();
+        assertThat(machine(0).replica().status().view()).isEqualTo(new View(2));
     }
 
     /** The disk is slow, so its VIEW-CHANGE waits. */

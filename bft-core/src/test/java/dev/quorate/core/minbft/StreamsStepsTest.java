@@ -317,6 +317,18 @@ final class StreamsStepsTest extends StreamParts {
     }
 
     @Test
+    void u4AnOwnMessageThatWasSentWithoutStartsIsKeptThoughItsTurnNeverComes() {
+        Verified<MinViewChange> own = leave(1, 2);
+        streams.send(own.message());
+        streams.startFrom(starts(20, History.from(1, 2, 1)), false);
+        stable(20);
+
+        assertThat(step(streams::persistAgain).effects()).containsExactly(kept(36, own));
+        assertThat(streams.past(keys.config(), keys.renewedAt(seq(20)).config()))
+                .hasSize(1);
+    }
+
+    @Test
     void c6TheNextEpochGetsNoStreamOfAReplacedUsig() {
         start();
         List.of(past(0), past(2)).forEach(streams::accept);
