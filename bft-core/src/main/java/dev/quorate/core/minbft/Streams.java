@@ -380,9 +380,9 @@ final class Streams {
             accept(message);
             recovering = false;
         }
-        // Without starts it waits, and perhaps its turn never comes.
-        if (stream.of.equals(parts.self) && (starts == null || message.ui().place() < stream.start())) {
-            newestOwn = Optional.of(message);
+        // Without starts, or behind a gap, it waits, and perhaps its turn never comes.
+        if (stream.of.equals(parts.self)) {
+            noteOwn(message);
         }
     }
 

@@ -328,6 +328,22 @@ final class StreamsStepsTest extends StreamParts {
                 .hasSize(1);
     }
 
+    /** The store lacks a message after the starts of its state, as one of version 1 may. */
+    @Test
+    void u4AnOwnMessageThatWasRecoveredBehindAGapIsKeptThoughItsTurnNeverComes() {
+        start();
+        streams.recover(leave(1, 1));
+        leave(1, 2);
+        Verified<MinViewChange> newest = leave(1, 3);
+        streams.recover(newest);
+        streams.endRecovery();
+
+        streams.startFrom(starts(4, History.from(1, 4, 1)), false);
+        stable(4);
+
+        assertThat(step(streams::persistAgain).effects()).containsExactly(kept(20, newest));
+    }
+
     @Test
     void c6TheNextEpochGetsNoStreamOfAReplacedUsig() {
         start();
