@@ -7,23 +7,24 @@ import dev.quorate.operator.cli.CliException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bouncycastle.util.encoders.DecoderException;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
 /** Reads X.509 certificates from files in PEM or DER, and from folders of such files. */
 public final class CertificateFiles {
     private static final int MAX_FILE_BYTES = 8 << 20;
-    private static final Pattern PEM =
-            Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*+)(-----END CERTIFICATE-----)?");
     private static final Pattern NAME = Pattern.compile("(?i)[^.].*\\.(pem|crt|cer|der)");
     /** A DER sequence whose length takes two bytes. */
     private static final String DER = "0\u0082";
@@ -63,8 +64,8 @@ public final class CertificateFiles {
             certificates.add(parse(file, bytes));
             return certificates;
         }
-        for (Matcher block = PEM.matcher(TextFiles.read(file, MAX_FILE_BYTES)); block.find(); ) {
-            certificates.add(parse(file, decode(file, block)));
+        for (byte[] der : certificateBlocks(file)) {
+            certificates.add(parse(file, der));
         }
         if (certificates.isEmpty()) {
             throw notACertificate(file);
@@ -72,15 +73,21 @@ public final class CertificateFiles {
         return certificates;
     }
 
-    private static byte[] decode(Path file, Matcher block) {
-        if (block.group(2) == null) {
+    /** Text around the blocks, blocks of other types and indentation are ignored. */
+    private static List<byte[]> certificateBlocks(Path file) throws IOException {
+        String text =
+                TextFiles.read(file, MAX_FILE_BYTES).lines().map(String::strip).collect(Collectors.joining("\n"));
+        List<byte[]> blocks = new ArrayList<>();
+        try (PemReader reader = new PemReader(new StringReader(text))) {
+            for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
+                if (block.getType().equals("CERTIFICATE")) {
+                    blocks.add(block.getContent());
+                }
+            }
+        } catch (IOException | DecoderException e) {
             throw notACertificate(file);
         }
-        try {
-            return Base64.getMimeDecoder().decode(block.group(1));
-        } catch (IllegalArgumentException e) {
-            throw notACertificate(file);
-        }
+        return blocks;
     }
 
     private static X509Certificate parse(Path file, byte[] der) {
