@@ -57,31 +57,17 @@ public record Reduction(
     }
 
     RunPlan apply(RunPlan plan) {
-        return new RunPlan(
-                plan.protocol(),
-                plan.signatureScheme(),
-                plan.replicas(),
-                plan.limits(),
-                plan.timing(),
-                plan.conditions(),
-                plan.healed(),
-                plan.clients().stream().map(this::apply).toList(),
-                Math.min(plan.activeClients(), clients.orElse(Integer.MAX_VALUE)),
-                plan.byzantineClients(),
-                Math.min(plan.activeByzantineClients(), byzantineClients.orElse(Integer.MAX_VALUE)),
-                plan.faulty().stream().map(this::apply).toList(),
-                plan.faults().stream()
-                        .filter(fault ->
-                                faults.map(kept -> kept.contains(fault.index())).orElse(true))
-                        .toList(),
-                plan.clockRates(),
-                plan.maxStartNanos(),
-                plan.faultPhaseNanos(),
-                plan.stateParts(),
-                plan.service(),
-                plan.fastReads(),
-                plan.changes(),
-                plan.hastyOperator());
+        return plan.with(draft -> {
+            draft.clients = plan.clients().stream().map(this::apply).toList();
+            draft.activeClients = Math.min(plan.activeClients(), clients.orElse(Integer.MAX_VALUE));
+            draft.activeByzantineClients =
+                    Math.min(plan.activeByzantineClients(), byzantineClients.orElse(Integer.MAX_VALUE));
+            draft.faulty = plan.faulty().stream().map(this::apply).toList();
+            draft.faults = plan.faults().stream()
+                    .filter(fault ->
+                            faults.map(kept -> kept.contains(fault.index())).orElse(true))
+                    .toList();
+        });
     }
 
     private ClientPlan apply(ClientPlan plan) {

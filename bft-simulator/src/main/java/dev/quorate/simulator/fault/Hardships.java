@@ -60,7 +60,14 @@ public final class Hardships {
         faults.addAll(TriggeredFaults.draw(seed, mild, faults));
         slowUsigs();
         LinkConditions healed = healed();
-        return mild.with(limits(service, healed), healed, clients(), service, faulty, faults);
+        return mild.with(draft -> {
+            draft.limits = limits(service, healed);
+            draft.healed = healed;
+            draft.clients = clients();
+            draft.service = service;
+            draft.faulty = faulty;
+            draft.faults = faults;
+        });
     }
 
     private List<ClientPlan> clients() {

@@ -51,13 +51,7 @@ public final class MapRuns {
     public static RunPlan add(Seed seed, RunPlan plan, boolean builtInService, boolean mild, boolean watches) {
         Optional<ServiceOnMap.Shape> shape = builtInService ? Optional.of(shape(seed, plan)) : Optional.empty();
         return mild || plan.faultPhaseNanos() == 0
-                ? plan.with(
-                        plan.limits(),
-                        plan.healed(),
-                        plan.clients(),
-                        plan.service().on(new MapPlan(shape, List.of(), false, watches)),
-                        plan.faulty(),
-                        plan.faults())
+                ? plan.with(draft -> draft.service = plan.service().on(new MapPlan(shape, List.of(), false, watches)))
                 : new MapRuns(seed, plan).draw(shape, watches);
     }
 
@@ -79,13 +73,12 @@ public final class MapRuns {
         crashesAtCheckpoints();
         damage();
         boolean proofs = shape.isPresent() && seed.stream("swarm: proofs").chance(0.5);
-        return plan.with(
-                limits,
-                plan.healed(),
-                plan.clients(),
-                plan.service().on(new MapPlan(shape, inMemory(), proofs, watches)),
-                faulty,
-                faults);
+        return plan.with(draft -> {
+            draft.limits = limits;
+            draft.service = plan.service().on(new MapPlan(shape, inMemory(), proofs, watches));
+            draft.faulty = faulty;
+            draft.faults = faults;
+        });
     }
 
     private FaultyReplica lyingAboutNodes(FaultyReplica replica) {

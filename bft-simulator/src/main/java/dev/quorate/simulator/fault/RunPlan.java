@@ -12,6 +12,7 @@ import dev.quorate.simulator.node.client.ClientPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -67,61 +68,52 @@ public record RunPlan(
         changes = List.copyOf(changes);
     }
 
-    /** The same run in a harsher world. */
-    RunPlan with(
-            Limits limits,
-            LinkConditions healed,
-            List<ClientPlan> clients,
-            ServicePlan service,
-            List<FaultyReplica> faulty,
-            List<Fault> faults) {
-        return new RunPlan(
-                protocol,
-                signatureScheme,
-                replicas,
-                limits,
-                timing,
-                conditions,
-                healed,
-                clients,
-                activeClients,
-                byzantineClients,
-                activeByzantineClients,
-                faulty,
-                faults,
-                clockRates,
-                maxStartNanos,
-                faultPhaseNanos,
-                stateParts,
-                service,
-                fastReads,
-                changes,
-                hastyOperator);
+    /** The parts that may differ in a copy of a plan. */
+    public final class Draft {
+        public Limits limits = limits();
+        public NodeTiming timing = timing();
+        public LinkConditions conditions = conditions();
+        public LinkConditions healed = healed();
+        public List<ClientPlan> clients = clients();
+        public int activeClients = activeClients();
+        public int byzantineClients = byzantineClients();
+        public int activeByzantineClients = activeByzantineClients();
+        public List<FaultyReplica> faulty = faulty();
+        public List<Fault> faults = faults();
+        public long maxStartNanos = maxStartNanos();
+        public long faultPhaseNanos = faultPhaseNanos();
+        public int stateParts = stateParts();
+        public ServicePlan service = service();
+        public List<PlannedChange> changes = changes();
+
+        private Draft() {}
     }
 
-    /** The same run with other changes of the configuration. */
-    RunPlan withChanges(List<PlannedChange> others) {
+    /** A copy with what {@code edit} sets. */
+    public RunPlan with(Consumer<Draft> edit) {
+        Draft draft = new Draft();
+        edit.accept(draft);
         return new RunPlan(
                 protocol,
                 signatureScheme,
                 replicas,
-                limits,
-                timing,
-                conditions,
-                healed,
-                clients,
-                activeClients,
-                byzantineClients,
-                activeByzantineClients,
-                faulty,
-                faults,
+                draft.limits,
+                draft.timing,
+                draft.conditions,
+                draft.healed,
+                draft.clients,
+                draft.activeClients,
+                draft.byzantineClients,
+                draft.activeByzantineClients,
+                draft.faulty,
+                draft.faults,
                 clockRates,
-                maxStartNanos,
-                faultPhaseNanos,
-                stateParts,
-                service,
+                draft.maxStartNanos,
+                draft.faultPhaseNanos,
+                draft.stateParts,
+                draft.service,
                 fastReads,
-                others,
+                draft.changes,
                 hastyOperator);
     }
 

@@ -92,30 +92,23 @@ public final class SlowdownRuns {
                     case DRAWN -> plan.faultPhaseNanos();
                     case STALLS -> MILLI * timeoutMillis * TIMEOUTS_WITH_STALLS;
                 };
-        return new RunPlan(
-                plan.protocol(),
-                plan.signatureScheme(),
-                plan.replicas(),
-                limits(),
-                NodeTiming.usual(),
-                faults == Faults.DRAWN ? plan.conditions() : LinkConditions.timely(),
-                LinkConditions.timely(),
-                plan.clients().stream()
-                        .map(client -> client(client, faultPhase))
-                        .toList(),
-                clients,
-                Math.max(plan.byzantineClients(), faultyClients),
-                faultyClients,
-                liars,
-                faults(liars, faultPhase),
-                plan.clockRates(),
-                faults == Faults.DRAWN ? plan.maxStartNanos() : 0,
-                faultPhase,
-                0,
-                plan.service(),
-                plan.fastReads(),
-                plan.changes(),
-                plan.hastyOperator());
+        return plan.with(draft -> {
+            draft.limits = limits();
+            draft.timing = NodeTiming.usual();
+            draft.conditions = faults == Faults.DRAWN ? plan.conditions() : LinkConditions.timely();
+            draft.healed = LinkConditions.timely();
+            draft.clients = plan.clients().stream()
+                    .map(client -> client(client, faultPhase))
+                    .toList();
+            draft.activeClients = clients;
+            draft.byzantineClients = Math.max(plan.byzantineClients(), faultyClients);
+            draft.activeByzantineClients = faultyClients;
+            draft.faulty = liars;
+            draft.faults = faults(liars, faultPhase);
+            draft.maxStartNanos = faults == Faults.DRAWN ? plan.maxStartNanos() : 0;
+            draft.faultPhaseNanos = faultPhase;
+            draft.stateParts = 0;
+        });
     }
 
     /** A stall does harm only once the others need that replica again. */

@@ -70,28 +70,21 @@ public final class Strategies {
     }
 
     private RunPlan draw() {
-        return new RunPlan(
-                protocol,
-                plan.signatureScheme(),
-                replicas,
-                isDrawn ? limits() : plan.limits(),
-                isDrawn ? NodeTiming.usual() : plan.timing(),
-                plan.conditions(),
-                plan.healed(),
-                IntStream.range(0, plan.clients().size()).mapToObj(this::client).toList(),
-                fillsQuota ? 1 : plan.activeClients(),
-                plan.byzantineClients(),
-                fillsQuota ? 0 : plan.activeByzantineClients(),
-                isDrawn ? faulty() : plan.faulty(),
-                isDrawn ? (isCalm ? List.of() : harmlessFaults(plan)) : plan.faults(),
-                plan.clockRates(),
-                isCalm ? 0 : plan.maxStartNanos(),
-                isCalm ? 0 : plan.faultPhaseNanos(),
-                isDrawn ? 0 : plan.stateParts(),
-                plan.service(),
-                plan.fastReads(),
-                changes(),
-                plan.hastyOperator());
+        return plan.with(draft -> {
+            draft.limits = isDrawn ? limits() : plan.limits();
+            draft.timing = isDrawn ? NodeTiming.usual() : plan.timing();
+            draft.clients = IntStream.range(0, plan.clients().size())
+                    .mapToObj(this::client)
+                    .toList();
+            draft.activeClients = fillsQuota ? 1 : plan.activeClients();
+            draft.activeByzantineClients = fillsQuota ? 0 : plan.activeByzantineClients();
+            draft.faulty = isDrawn ? faulty() : plan.faulty();
+            draft.faults = isDrawn ? (isCalm ? List.of() : harmlessFaults(plan)) : plan.faults();
+            draft.maxStartNanos = isCalm ? 0 : plan.maxStartNanos();
+            draft.faultPhaseNanos = isCalm ? 0 : plan.faultPhaseNanos();
+            draft.stateParts = isDrawn ? 0 : plan.stateParts();
+            draft.changes = changes();
+        });
     }
 
     private List<FaultyReplica> faulty() {

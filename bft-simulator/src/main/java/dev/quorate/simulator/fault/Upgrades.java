@@ -27,6 +27,6 @@ public final class Upgrades {
                     random.between(0, plan.faultPhaseNanos()), List.of(PlannedChange.Kind.VERSION), 0));
         }
         changes.sort(Comparator.comparingLong(PlannedChange::atNanos));
-        return plan.withChanges(changes);
+        return plan.with(draft -> draft.changes = changes);
     }
 }
