@@ -2,10 +2,8 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
-import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
@@ -13,7 +11,6 @@ import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
@@ -31,10 +28,10 @@ import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.file.FileSystemException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -104,26 +101,19 @@ final class ReplicaCommand implements Callable<Integer> {
         }
         ClusterConfig config = folder.config();
         int id = choice.id();
-        Identity identity = folder.replicaIdentity(config, id);
-        ReplicaInfo self = ClusterFolder.replica(config, id);
-        String address = Address.of(self).toString();
-        Path firstStart = folder.firstStart(id);
-        StoreProvider store = FileStore.in(folder.storeDirectory(id), durability);
+        String address = Address.of(ClusterFolder.replica(config, id)).toString();
+        ClusterFolder files = folder.files();
+        StoreProvider store = FileStore.in(files.storeDirectory(id), durability);
         KeyValueStore service = folder.store();
-        Replica.Builder builder = Replica.builder()
-                .cluster(config)
-                .identity(identity)
-                .acceptChangedResults(acceptChangedResults)
-                .service(service)
-                .storage(store)
-                .bootstrap(bootstrap || PrivateFiles.exists(firstStart))
-                .usig(folder.usigDirectory(id)) // With PBFT, too: the running cluster may go on with MinBFT.
-                .files(folder.files(id));
         Optional<ReplicaEndpoint> endpoint = http == null ? Optional.empty() : Optional.of(endpoint());
-        endpoint.ifPresent(to -> builder.listener(to.listener()).storage(to.timed(store)));
-        Replica replica = start(builder);
+        Replica replica = start(files, service, builder -> {
+            builder.acceptChangedResults(acceptChangedResults).storage(store);
+            if (bootstrap) {
+                builder.bootstrap(true);
+            }
+            endpoint.ifPresent(to -> builder.listener(to.listener()).storage(to.timed(store)));
+        });
         endpoint.ifPresent(to -> to.watch(replica));
-        Files.deleteIfExists(firstStart);
         return serve(replica, service, address);
     }
 
@@ -135,9 +125,12 @@ final class ReplicaCommand implements Callable<Integer> {
         }
     }
 
-    private static Replica start(Replica.Builder builder) {
+    private Replica start(ClusterFolder files, KeyValueStore service, Consumer<Replica.Builder> options)
+            throws IOException {
         try {
-            return builder.start();
+            return files.start(choice.id(), service, options);
+        } catch (FileSystemException e) {
+            throw e; // It names its file.
         } catch (UsigStateException e) {
             throw CliException.mistake(e.getMessage(), e);
         } catch (StoreException e) {
@@ -183,7 +176,7 @@ final class ReplicaCommand implements Callable<Integer> {
             spec.commandLine()
                     .getOut()
                     .println("replica " + choice.id() + " is no member of the cluster any more; its files and "
-                            + new KvFolder(choice.path()).storeDirectory(choice.id())
+                            + new KvFolder(choice.path()).files().storeDirectory(choice.id())
                             + " can be deleted once the others have the state (see 'kv members')");
             return 0;
         }

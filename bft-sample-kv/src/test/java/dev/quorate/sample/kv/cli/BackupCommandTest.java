@@ -131,8 +131,8 @@ class BackupCommandTest {
 
     @Test
     void aChangeGrantsTheRightAndOtherEpochsProveWhatTheyCan() throws IOException {
-        String earlier =
-                Files.copy(folder.configFile(), temp.resolve("earlier.yaml")).toString();
+        String earlier = Files.copy(folder.files().configFile(), temp.resolve("earlier.yaml"))
+                .toString();
         String before = temp.resolve("before.backup").toString();
         String after = temp.resolve("after.backup").toString();
         ends(0, "put", dir, "key-9", "a write, so that replicas sign a checkpoint of this epoch");

@@ -90,7 +90,7 @@ class DamagedTableTest {
     }
 
     private static Optional<Path> largestTable(LocalCluster cluster, ReplicaId replica) throws IOException {
-        try (Stream<Path> files = Files.walk(cluster.folder().storeDirectory(replica.value()))) {
+        try (Stream<Path> files = Files.walk(cluster.folder().files().storeDirectory(replica.value()))) {
             return files.filter(file -> file.toString().endsWith(".sst"))
                     .max(Comparator.comparingLong(file -> file.toFile().length()));
         }

@@ -276,12 +276,12 @@ class EarlierReleasesTest {
             stores.add(folder.store());
             Replica.Builder builder = Replica.builder()
                     .cluster(config)
-                    .identity(folder.replicaIdentity(config, id))
+                    .identity(folder.files().replicaIdentity(config, id))
                     .service(stores.get(id))
-                    .bootstrap(Files.deleteIfExists(folder.firstStart(id)))
-                    .storage(FileStore.in(folder.storeDirectory(id)));
+                    .bootstrap(Files.deleteIfExists(folder.files().firstStart(id)))
+                    .storage(FileStore.in(folder.files().storeDirectory(id)));
             if (config.protocol() == Protocol.MINBFT) {
-                builder.usig(folder.usigDirectory(id));
+                builder.usig(folder.files().usigDirectory(id));
             }
             running.add(builder.start());
         }
@@ -289,7 +289,7 @@ class EarlierReleasesTest {
 
     private static KvClient connect(KvFolder folder) throws IOException {
         ClusterConfig config = Connections.withTimeout(folder.config(), Patience.LIMIT);
-        return KvClient.connect(config, folder.clientIdentity(config, 0));
+        return KvClient.connect(config, folder.files().clientIdentity(config, 0));
     }
 
     private static <T> T await(CompletableFuture<T> result) throws InterruptedException {
@@ -315,14 +315,14 @@ class EarlierReleasesTest {
             }
         }
         KvFolder folder = new KvFolder(directory);
-        ClusterConfig config = ClusterConfig.load(folder.configFile());
+        ClusterConfig config = ClusterConfig.load(folder.files().configFile());
         List<Integer> ports = Ports.next(config.n());
-        String yaml = Files.readString(folder.configFile());
+        String yaml = Files.readString(folder.files().configFile());
         for (int id = 0; id < config.n(); id++) {
             int port = config.replica(new ReplicaId(id)).port();
             yaml = yaml.replace("\"127.0.0.1:" + port + "\"", "\"127.0.0.1:" + ports.get(id) + "\"");
         }
-        Files.writeString(folder.configFile(), yaml);
+        Files.writeString(folder.files().configFile(), yaml);
         return folder;
     }
 }

@@ -116,7 +116,7 @@ final class Experiment {
         keepIfAsked(cluster);
         cluster.start();
         try (BftClient client =
-                BftClient.connect(cluster.config(), cluster.folder().clientIdentity(cluster.config(), 0))) {
+                BftClient.connect(cluster.config(), cluster.folder().files().clientIdentity(cluster.config(), 0))) {
             cluster.awaitReady(client);
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();

@@ -52,7 +52,7 @@ class HeapTest {
                 List<Long> live = new ArrayList<>();
                 List<Long> stored = new ArrayList<>();
                 for (int id = 0; id < 3; id++) {
-                    stored.add(bytesIn(cluster.folder().storeDirectory(id)));
+                    stored.add(bytesIn(cluster.folder().files().storeDirectory(id)));
                     live.add(liveBytes(cluster.replica(new ReplicaId(id)).pid()));
                 }
                 Experiment.say(

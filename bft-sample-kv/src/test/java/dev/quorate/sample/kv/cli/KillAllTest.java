@@ -85,7 +85,7 @@ class KillAllTest {
             List<ReplicaId> all = ids(cluster);
             ReplicaId victim = all.get(random.nextInt(all.size()));
             kill(cluster, all);
-            LocalCluster.delete(cluster.folder().storeDirectory(victim.value()));
+            LocalCluster.delete(cluster.folder().files().storeDirectory(victim.value()));
             startAndAwaitService(cluster, writers, all);
             Experiment.awaitCaughtUp(cluster, writers.client(0).bft(), victim);
         });

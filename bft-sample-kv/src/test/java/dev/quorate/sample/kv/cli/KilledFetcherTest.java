@@ -109,9 +109,9 @@ class KilledFetcherTest {
         KvFolder folder = cluster.folder();
         return Replica.builder()
                 .cluster(cluster.config())
-                .identity(folder.replicaIdentity(cluster.config(), id))
+                .identity(folder.files().replicaIdentity(cluster.config(), id))
                 .service(folder.store())
-                .storage(FileStore.in(folder.storeDirectory(id)))
+                .storage(FileStore.in(folder.files().storeDirectory(id)))
                 .bootstrap(true)
                 .observer(sources)
                 .start();

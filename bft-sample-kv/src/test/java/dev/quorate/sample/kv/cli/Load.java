@@ -35,7 +35,7 @@ final class Load implements AutoCloseable {
         Load load = new Load(outstanding);
         ClusterConfig config = Connections.withTimeout(cluster.config(), Patience.LIMIT);
         for (int id = 0; id < clients; id++) {
-            load.clients.add(KvClient.connect(config, cluster.folder().clientIdentity(config, id)));
+            load.clients.add(KvClient.connect(config, cluster.folder().files().clientIdentity(config, id)));
         }
         return load;
     }

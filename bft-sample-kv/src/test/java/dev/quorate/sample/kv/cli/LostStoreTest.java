@@ -33,7 +33,9 @@ class LostStoreTest {
             stop(cluster, VICTIM);
             assertStatusWithoutOne(cluster);
             KvFolder folder = cluster.folder();
-            for (Path lost : List.of(folder.storeDirectory(VICTIM.value()), folder.usigDirectory(VICTIM.value()))) {
+            for (Path lost : List.of(
+                    folder.files().storeDirectory(VICTIM.value()),
+                    folder.files().usigDirectory(VICTIM.value()))) {
                 if (Files.exists(lost)) {
                     LocalCluster.delete(lost);
                 }

@@ -51,8 +51,8 @@ class ProofCommandTest {
                 .withLimits(Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 8).with(Limit.WINDOW, 32));
         folder = KvFolder.create(path, choices, Ports.next(n), 1);
         dir = path.toString();
-        founding =
-                Files.copy(folder.configFile(), temp.resolve("founding.yaml")).toString();
+        founding = Files.copy(folder.files().configFile(), temp.resolve("founding.yaml"))
+                .toString();
         proof = temp.resolve("a.proof").toString();
     }
 

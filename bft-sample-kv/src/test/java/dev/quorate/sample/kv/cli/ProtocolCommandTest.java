@@ -23,7 +23,7 @@ class ProtocolCommandTest {
                 Writers writers = Writers.start(made, 1)) {
             assertThat(kv("protocol").out()).startsWith("pbft, epoch 0: 4 replicas, of which 1 may be faulty");
             assertThat(done("protocol", "minbft", "--dry-run")).contains("goes on with minbft instead of pbft");
-            assertThat(made.folder().usigDirectory(0)).doesNotExist();
+            assertThat(made.folder().files().usigDirectory(0)).doesNotExist();
             assertThat(done("protocol", "minbft"))
                     .contains("goes on with minbft instead of pbft", "in force after")
                     .containsOnlyOnce("not against a replica that is taken over");
@@ -62,7 +62,7 @@ class ProtocolCommandTest {
             Cli.Ended refused = kv("protocol", "minbft");
             assertThat(refused.err()).contains("nothing has been changed", "is not synced", "--counter synced");
             assertThat(refused.exitCode()).isEqualTo(2);
-            assertThat(made.folder().usigDirectory(0)).doesNotExist();
+            assertThat(made.folder().files().usigDirectory(0)).doesNotExist();
             assertThat(done("protocol", "minbft", "--counter", "synced")).contains("in force after");
         }
     }

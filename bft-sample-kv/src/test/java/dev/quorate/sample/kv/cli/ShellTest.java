@@ -81,7 +81,7 @@ class ShellTest {
         StringWriter out = new StringWriter();
         CommandLine parent = new CommandLine(new KvCommand()).setOut(new PrintWriter(out, true));
         ByteArrayOutputStream screen = new ByteArrayOutputStream();
-        try (KvClient kv = KvClient.connect(config, new KvFolder(folder).clientIdentity(config, 1));
+        try (KvClient kv = KvClient.connect(config, new KvFolder(folder).files().clientIdentity(config, 1));
                 Terminal terminal = new ExternalTerminal(
                         "test",
                         "xterm",

@@ -105,7 +105,7 @@ class UsigsTest {
         try (LocalCluster cluster = LocalCluster.create(
                 "kv-test-", plan.with(UsigChoice.choices(Protocol.MINBFT, Optional.of(forgetful))))) {
             KvFolder folder = cluster.folder();
-            try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
+            try (KvClient kv = KvClient.connect(cluster.config(), folder.files().clientIdentity(cluster.config(), 0))) {
                 cluster.start();
                 cluster.awaitReady(kv.bft());
                 for (int id = 0; id < 3; id++) {
@@ -131,13 +131,13 @@ class UsigsTest {
         try (LocalCluster cluster = LocalCluster.create(
                 "kv-test-", plan.with(UsigChoice.choices(Protocol.MINBFT, Optional.of(isolated))))) {
             KvFolder folder = cluster.folder();
-            assertThat(Files.readString(folder.configFile())).contains("\nusig: \"isolated\"\n");
+            assertThat(Files.readString(folder.files().configFile())).contains("\nusig: \"isolated\"\n");
             for (int id = 0; id < 3; id++) {
-                usigs.add(serve(folder.usigDirectory(id)));
+                usigs.add(serve(folder.files().usigDirectory(id)));
             }
             cluster.start();
             ClusterConfig config = Connections.withTimeout(cluster.config(), Patience.LIMIT);
-            try (KvClient kv = KvClient.connect(config, folder.clientIdentity(config, 0))) {
+            try (KvClient kv = KvClient.connect(config, folder.files().clientIdentity(config, 0))) {
                 cluster.awaitReady(kv.bft());
                 write(kv, 0, 20);
                 ReplicaId backup = new ReplicaId(2);
@@ -148,7 +148,7 @@ class UsigsTest {
                 Experiment.awaitCaughtUp(cluster, kv.bft(), backup);
                 cluster.replica(backup).kill();
                 cluster.replica(backup).awaitEnd();
-                LocalCluster.delete(folder.storeDirectory(backup.value()));
+                LocalCluster.delete(folder.files().storeDirectory(backup.value()));
                 cluster.start(backup);
                 write(kv, 40, 60);
                 Experiment.awaitCaughtUp(cluster, kv.bft(), backup);

@@ -37,7 +37,7 @@ class VerifyTest {
             KvFolder folder = cluster.folder();
             assertSays(verify(folder, 0), 0, "replica 0 was never started");
             cluster.start();
-            try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
+            try (KvClient kv = KvClient.connect(cluster.config(), folder.files().clientIdentity(cluster.config(), 0))) {
                 cluster.awaitReady(kv.bft());
                 KvClient.await(kv.put(Bytes.wrap(NONSENSE), Bytes.EMPTY), Patience.LIMIT);
             }
@@ -51,13 +51,13 @@ class VerifyTest {
             }
             assertSays(verify(folder, 0), 0, "All records that were ever reported durable are there.");
 
-            damage(segment(folder.storeDirectory(1)), 4096);
+            damage(segment(folder.files().storeDirectory(1)), 4096);
             assertSays(verify(folder, 1), VerifyCommand.FORGOTTEN, "AMNESIA log-", "The replica is amnesic");
-            damage(folder.storeDirectory(2).resolve("mark"), 4096);
+            damage(folder.files().storeDirectory(2).resolve("mark"), 4096);
             assertSays(verify(folder, 2), VerifyCommand.DAMAGED, "REPAIRABLE mark", "mended");
-            LocalCluster.delete(folder.storeDirectory(3));
+            LocalCluster.delete(folder.files().storeDirectory(3));
             assertSays(verify(folder, 3), VerifyCommand.FORGOTTEN, "replica 3 has run before: its store was lost");
-            Files.move(folder.storeDirectory(0), folder.storeDirectory(3));
+            Files.move(folder.files().storeDirectory(0), folder.files().storeDirectory(3));
             Cli.Ended moved = verify(folder, 3);
             assertThat(moved.exitCode()).isEqualTo(CliException.MISTAKE);
             assertThat(moved.err()).contains("is the store of replica 0");
@@ -72,10 +72,10 @@ class VerifyTest {
         assertThat(Cli.startAndStop(folder.path()))
                 .contains("recovered from its store")
                 .doesNotContain(forgotten);
-        LocalCluster.delete(folder.storeDirectory(0));
+        LocalCluster.delete(folder.files().storeDirectory(0));
         assertThat(Cli.startAndStop(folder.path())).contains(forgotten, "its store is empty");
         assertThat(Cli.startAndStop(folder.path())).contains(forgotten, "had been lost");
-        LocalCluster.delete(folder.storeDirectory(0));
+        LocalCluster.delete(folder.files().storeDirectory(0));
         assertThat(Cli.startAndStop(folder.path(), "--bootstrap")).doesNotContain(forgotten);
     }
 
@@ -84,7 +84,7 @@ class VerifyTest {
         KvFolder folder = KvFolder.create(temporary.resolve("cluster"), Protocol.PBFT, Ports.next(4), 1);
         KvFolder other = KvFolder.create(temporary.resolve("other"), Protocol.PBFT, Ports.next(4), 1);
         Cli.startAndStop(other.path());
-        Files.move(other.storeDirectory(0), folder.storeDirectory(0));
+        Files.move(other.files().storeDirectory(0), folder.files().storeDirectory(0));
         Cli.Ended ended = Cli.runProcess("replica", folder.path().toString(), "0");
         assertThat(ended.exitCode()).isEqualTo(CliException.MISTAKE);
         assertThat(ended.out())

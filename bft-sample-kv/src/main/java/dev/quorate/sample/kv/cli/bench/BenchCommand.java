@@ -239,7 +239,7 @@ public final class BenchCommand implements Callable<Integer> {
             folder.describeNewStore(KvFolder.MAX_STORE_MIB);
             folder.permitFill();
             cluster.start();
-            try (KvClient kv = KvClient.connect(cluster.config(), folder.clientIdentity(cluster.config(), 0))) {
+            try (KvClient kv = KvClient.connect(cluster.config(), folder.files().clientIdentity(cluster.config(), 0))) {
                 cluster.awaitReady(kv.bft());
             }
             return measure(folder, cluster.config(), Optional.of(mode), Optional.of(cluster), loads);

@@ -20,7 +20,7 @@ record BenchFootprint(double peakResidentMib, double storeMib) {
                         .mapToDouble(bytes -> bytes / MIB)
                         .findAny()
                         .orElse(Double.NaN),
-                bytes(cluster.folder().storeDirectory(id.value()).toFile()) / MIB);
+                bytes(cluster.folder().files().storeDirectory(id.value()).toFile()) / MIB);
     }
 
     /** Unlike {@code Files.walk}, this does not fail if the replica deletes a file meanwhile. */

@@ -41,7 +41,7 @@ record BenchRecovery(
 
         progress.say("starting " + victim + " with an empty store");
         kill(cluster, victim);
-        LocalCluster.delete(cluster.folder().storeDirectory(victim.value()));
+        LocalCluster.delete(cluster.folder().files().storeDirectory(victim.value()));
         try (BenchClock clock = new BenchClock()) {
             BenchLoop loop = new BenchLoop(load, senders, clock, Duration.ZERO, LIMIT, 1);
             CompletableFuture<Void> end = loop.start();

@@ -62,7 +62,7 @@ final class Demo {
                 : "crashed or disconnected; also lying, with a USIG out of its reach";
         say("It tolerates %d faulty replica: %s.", config.f(), faults);
         step("1. Keys and configuration are in %s", cluster.folder().path());
-        try (KvClient kv = KvClient.connect(config, cluster.folder().clientIdentity(config, 0))) {
+        try (KvClient kv = KvClient.connect(config, cluster.folder().files().clientIdentity(config, 0))) {
             ReplicaId primary = startReplicas(kv.bft());
             writeAndRead(kv);
             ReplicaId backup = lastBackup(primary);

@@ -59,8 +59,8 @@ public final class PlayCommand implements Callable<Integer> {
         int replicas = ProtocolName.smallestCluster(protocol);
         try (LocalCluster cluster = LocalCluster.create("kv-play-", protocol, replicas, 2, ReplicaProcess.QUICK_START);
                 Wiring wiring = new Wiring(cluster.folder());
-                BftClient watcher =
-                        BftClient.connect(cluster.config(), cluster.folder().clientIdentity(cluster.config(), 1))) {
+                BftClient watcher = BftClient.connect(
+                        cluster.config(), cluster.folder().files().clientIdentity(cluster.config(), 1))) {
             play(cluster, new Faults(cluster, wiring), watcher);
         } catch (BindException e) {
             throw CliException.mistake(e.getMessage(), e);
@@ -84,7 +84,8 @@ public final class PlayCommand implements Callable<Integer> {
 
     /** One write after the other, whatever becomes of it. */
     private static void write(LocalCluster cluster) throws IOException, InterruptedException {
-        try (KvClient kv = KvClient.connect(cluster.config(), cluster.folder().clientIdentity(cluster.config(), 0))) {
+        try (KvClient kv =
+                KvClient.connect(cluster.config(), cluster.folder().files().clientIdentity(cluster.config(), 0))) {
             for (long i = 0; ; i++) {
                 try {
                     kv.put(text("key-" + i % KEYS), text("value-" + i)).join();

@@ -118,8 +118,9 @@ public final class LocalCluster implements AutoCloseable {
         if (plan.hasTpms()) {
             for (int id = 0; id < ports.size(); id++) {
                 Path socket = tpms.start(folder.path().resolve("swtpm-" + id));
-                PrivateFiles.createDirectory(folder.usigDirectory(id));
-                DurableWrite.FOLDER_FILE.replace(folder.usigDirectory(id).resolve("device"), socket + "\n");
+                PrivateFiles.createDirectory(folder.files().usigDirectory(id));
+                DurableWrite.FOLDER_FILE.replace(
+                        folder.files().usigDirectory(id).resolve("device"), socket + "\n");
             }
         }
         config = KvFolder.create(folder.path(), plan.choices, ports, plan.clients)

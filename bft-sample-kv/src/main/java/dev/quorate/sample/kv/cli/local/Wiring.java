@@ -27,7 +27,7 @@ public final class Wiring implements AutoCloseable {
         this.folder = folder;
         ClusterConfig config = folder.config();
         for (ReplicaInfo replica : config.replicas()) {
-            String yaml = Files.readString(folder.configFile());
+            String yaml = Files.readString(folder.files().configFile());
             for (ReplicaInfo peer : config.replicas()) {
                 // Of two replicas, the one with the lower id connects to the other.
                 if (peer.id().value() > replica.id().value()) {
@@ -47,12 +47,12 @@ public final class Wiring implements AutoCloseable {
     private void moveFiles(int id, String yaml) throws IOException {
         KvFolder own = folder(id);
         Files.createDirectory(own.path());
-        DurableWrite.FOLDER_FILE.replace(own.configFile(), yaml);
+        DurableWrite.FOLDER_FILE.replace(own.files().configFile(), yaml);
         Files.copy(folder.storeFile(), own.storeFile());
-        Files.move(folder.replicaKey(id), own.replicaKey(id));
-        Files.move(folder.firstStart(id), own.firstStart(id));
-        if (Files.exists(folder.usigDirectory(id))) {
-            Files.move(folder.usigDirectory(id), own.usigDirectory(id));
+        Files.move(folder.files().replicaKey(id), own.files().replicaKey(id));
+        Files.move(folder.files().firstStart(id), own.files().firstStart(id));
+        if (Files.exists(folder.files().usigDirectory(id))) {
+            Files.move(folder.files().usigDirectory(id), own.files().usigDirectory(id));
         }
     }
 

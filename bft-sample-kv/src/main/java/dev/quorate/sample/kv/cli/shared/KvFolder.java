@@ -3,9 +3,7 @@ package dev.quorate.sample.kv.cli.shared;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
-import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.Versions;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
@@ -57,17 +55,9 @@ public record KvFolder(Path path) {
         return folder;
     }
 
-    private ClusterFolder files() {
+    /** The configuration, keys and stores in it. */
+    public ClusterFolder files() {
         return new ClusterFolder(path);
-    }
-
-    /** Keeps the folder up to date for a replica while the cluster changes. */
-    public ReplicaFiles files(int id) {
-        return files().files(id);
-    }
-
-    public Path configFile() {
-        return files().configFile();
     }
 
     /** Describes the store's initial state. Earlier releases wrote it only for a quota other than the default. */
@@ -144,48 +134,9 @@ public record KvFolder(Path path) {
                 storeFile() + " has to say " + STORE_KEY + "=N, with N from 1 to " + MAX_STORE_MIB, cause);
     }
 
-    public Path replicaKey(int id) {
-        return files().replicaKey(id);
-    }
-
-    /** Where a replica's USIG is; there only if the protocol has USIGs. */
-    public Path usigDirectory(int id) {
-        return files().usigDirectory(id);
-    }
-
-    /** Where a replica keeps what it must not forget. */
-    public Path storeDirectory(int id) {
-        return files().storeDirectory(id);
-    }
-
-    /** A file that is there until a replica has been started for the first time. */
-    public Path firstStart(int id) {
-        return files().firstStart(id);
-    }
-
-    Path clientKey(int id) {
-        return files().clientKey(id);
-    }
-
     /** The cluster's configuration, which has room for the store's operations. */
     public ClusterConfig config() throws IOException {
         return KvProgram.INSTANCE.config(path);
-    }
-
-    /** Throws if the cluster has no such replica. */
-    void requireReplica(ClusterConfig config, int id) {
-        ClusterFolder.replica(config, id);
-    }
-
-    /** The key of that replica; it is an error if the file holds the key of another one. */
-    public Identity replicaIdentity(ClusterConfig config, int id) throws IOException {
-        requireReplica(config, id);
-        return files().replicaIdentity(config, id);
-    }
-
-    /** The key of that client; it is an error if the file holds the key of another one. */
-    public Identity clientIdentity(ClusterConfig config, int id) throws IOException {
-        return files().clientIdentity(config, id);
     }
 
     /** A client that goes on if it is given another key. */

@@ -36,12 +36,12 @@ class WiringTest {
         ClusterConfig config = Connections.withTimeout(folder.config(), Patience.LIMIT);
         List<Replica> replicas = new ArrayList<>();
         try (Wiring wiring = new Wiring(folder);
-                KvClient kv = KvClient.connect(config, folder.clientIdentity(config, 0))) {
+                KvClient kv = KvClient.connect(config, folder.files().clientIdentity(config, 0))) {
             for (int id = 0; id < 4; id++) {
                 ClusterConfig own = wiring.folder(id).config();
                 replicas.add(Replica.builder()
                         .cluster(own)
-                        .identity(wiring.folder(id).replicaIdentity(own, id))
+                        .identity(wiring.folder(id).files().replicaIdentity(own, id))
                         .service(new KeyValueStore())
                         .start());
             }
