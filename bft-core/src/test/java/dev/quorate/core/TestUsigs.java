@@ -92,6 +92,9 @@ public final class TestUsigs {
         private long epoch;
         private long last;
         private boolean isFull;
+        /** Its last UI, if it is durable. */
+        private List<IssuedUi> kept = List.of();
+
         private UsigDurability durability = UsigDurability.VOLATILE;
 
         private Counter(int replica, long epoch) {
@@ -103,6 +106,7 @@ public final class TestUsigs {
         public Counter copy() {
             Counter copy = new Counter(replica, epoch);
             copy.last = last;
+            copy.kept = kept;
             copy.durability = durability;
             return copy;
         }
@@ -122,6 +126,7 @@ public final class TestUsigs {
         public void renew(long next) {
             epoch = next;
             last = 0;
+            kept = List.of();
         }
 
         @Override
@@ -147,22 +152,24 @@ public final class TestUsigs {
         @Override
         public UniqueIdentifier createUi(Digest message) {
             last++;
-            return new UniqueIdentifier(epoch, last, certificate(replica, message, epoch, last));
+            UniqueIdentifier ui = new UniqueIdentifier(epoch, last, certificate(replica, message, epoch, last));
+            kept = durability == UsigDurability.DURABLE ? List.of(new IssuedUi(message, ui)) : List.of();
+            return ui;
         }
 
         @Override
         public List<IssuedUi> certificatesAfter(long counter) {
-            return List.of();
+            return last > counter ? kept : List.of();
         }
 
         @Override
         public void confirm(long counter) {
-            // Nothing is kept.
+            // It keeps one UI anyway.
         }
 
         @Override
         public long lastConfirmed() {
-            return last;
+            return last - kept.size();
         }
 
         @Override

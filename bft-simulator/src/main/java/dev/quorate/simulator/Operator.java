@@ -8,7 +8,6 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.message.Handover;
-import dev.quorate.core.message.Reply;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.simulator.fault.PlannedChange;
@@ -16,7 +15,7 @@ import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.node.client.ClientDriver;
+import dev.quorate.simulator.node.client.SessionRun;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -29,7 +28,7 @@ final class Operator implements SimNetwork.Node {
     private final World world;
     private final Keyring keyring;
     private final ClientId id;
-    private final ClientDriver driver;
+    private final SessionRun driver;
     private final Machines machines;
     private final boolean hasty;
     private final Deque<PlannedChange> waiting = new ArrayDeque<>();
@@ -73,7 +72,7 @@ final class Operator implements SimNetwork.Node {
         this.spare = firstSpare;
         this.newClient = id.value() + 1;
         this.machines = machines;
-        this.driver = new ClientDriver(world, id, 1, (ticket, result) -> {});
+        this.driver = new SessionRun(world, id, 1, (ticket, result) -> {});
     }
 
     ClientId id() {
@@ -203,16 +202,12 @@ final class Operator implements SimNetwork.Node {
 
     @Override
     public void receive(Packet packet, long sentAtNanos) {
-        if (driver.validate(packet) instanceof Validation.Accepted accepted) {
-            if (accepted.message().message() instanceof Reply) {
-                driver.receive(accepted.message().as(Reply.class));
-            } else if (accepted.message().message() instanceof Handover) {
-                driver.follow(accepted.message().as(Handover.class));
-                machines.enter(driver.config());
-                if (hasty) {
-                    askingAgain.cancel();
-                    onNews.run();
-                }
+        if (driver.receive(packet) instanceof Validation.Accepted accepted
+                && accepted.message().message() instanceof Handover) {
+            machines.enter(driver.config());
+            if (hasty) {
+                askingAgain.cancel();
+                onNews.run();
             }
         }
     }

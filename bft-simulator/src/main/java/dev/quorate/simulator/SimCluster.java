@@ -116,7 +116,7 @@ final class SimCluster implements Operator.Machines {
             everybody.add(operator.get().peer());
             world.network().attach(operator.get().peer(), operator.get());
             for (int i = 1; i <= plan.newClients(); i++) {
-                LateClient client = new LateClient(world, new ClientId(id.value() + i), keyring, faultyGenerator);
+                LateClient client = new LateClient(world, new ClientId(id.value() + i), faultyGenerator);
                 lateClients.put(new ClientId(id.value() + i), client);
                 everybody.add(client.peer());
                 world.network().attach(client.peer(), client);

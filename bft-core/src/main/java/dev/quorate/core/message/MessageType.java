@@ -90,6 +90,19 @@ public enum MessageType {
         return proof != Proof.CHANNEL;
     }
 
+    /** Whether a client may get it. */
+    public boolean isForClients() {
+        return switch (this) {
+            case REPLY, READ_REPLY, PROOF_REPLY, WATCH_REPLY, BACKUP_PART, INSPECTION, HANDOVER -> true;
+            default -> false;
+        };
+    }
+
+    /** Whether a replica may get it. */
+    public boolean isForReplicas() {
+        return this == HANDOVER || !isForClients();
+    }
+
     public static Optional<MessageType> ofCode(int code) {
         return code >= 1 && code <= values().length ? Optional.of(values()[code - 1]) : Optional.empty();
     }

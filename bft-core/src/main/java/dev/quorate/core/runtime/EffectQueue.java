@@ -71,7 +71,9 @@ public final class EffectQueue {
 
     /** What waits may follow from the wrong state, so it stays unsaid. What is reported may explain the halt. */
     private void halt(Effect.Halt halt) {
-        for (Effect effect : cancel()) {
+        List<Effect> cancelled = List.copyOf(queue);
+        queue.clear();
+        for (Effect effect : cancelled) {
             if (effect instanceof Effect.Report) {
                 carryOut.accept(effect);
             }
@@ -79,11 +81,9 @@ public final class EffectQueue {
         carryOut.accept(halt);
     }
 
-    /** Cancels all waiting effects because the replica is stopping, and returns them. */
-    public List<Effect> cancel() {
-        List<Effect> cancelled = List.copyOf(queue);
-        queue.clear();
-        return cancelled;
+    /** Whether all effects have been applied. */
+    public boolean isIdle() {
+        return queue.isEmpty() && !storeIsBusy && !applying;
     }
 
     /** Applies waiting effects until one has to wait for the store. The rest follow automatically. */

@@ -166,9 +166,10 @@ final class OwnUsig implements AutoCloseable {
                     + ". Start the replica with the current cluster.yaml. If that does not help, move its store away, and"
                     + " it rejoins");
         } else if (!isThatOf(membership)) {
-            throw new ConfigException(
-                    "the USIG in " + context.directory() + " is not the one that the configuration has for "
-                            + membership.self() + ": is it the directory of another replica, or of another cluster?");
+            throw new ConfigException("the USIG in " + context.directory()
+                    + " is not the one that the configuration has for "
+                    + membership.self() + ": is it the directory of another replica, or of another cluster? If it is an"
+                    + " old copy, move the replica's store away, and it rejoins");
         }
     }
 

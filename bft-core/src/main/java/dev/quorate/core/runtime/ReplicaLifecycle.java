@@ -5,6 +5,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.MapService;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.legacy.EarlierUsigs;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.message.Results;
@@ -38,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * A replica from its start to its end: {@link #open}, any number of {@link #nextEpoch}, and {@link #close}. Production and the
- * simulator both call it, and add only threads, channels and time.
+ * A replica from its start to its end: {@link #open}, any number of {@link #nextEpoch}, and {@link #close}. The
+ * {@code ReplicaDriver} runs the protocol in between.
  *
  * <p>The store, the USIG and the service live as long as the replica. Only the {@link ReplicaCore} belongs to an epoch.
  *
@@ -56,6 +57,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     private final ReplicaSetup setup;
     private final Platform platform;
     private final Logger log;
+    private final SupportedVersions supported;
     private final DurableState store;
     private final OwnUsig usig;
     private final EarlierUsigs earlierUsigs;
@@ -77,6 +79,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         this.setup = setup;
         this.platform = platform;
         this.log = platform.log();
+        this.supported = SupportedVersions.of(setup.service());
         this.store = store;
         this.usig = new OwnUsig(platform, setup.usig(), store);
         this.earlierUsigs = new EarlierUsigs(store.found().cells());
@@ -311,6 +314,11 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /** What the store promises; empty if the replica was given none. */
     public Optional<Durability> durability() {
         return setup.storage().map(given -> store.durability());
+    }
+
+    /** The levels and service versions that the replica's code can run. On any thread. */
+    public SupportedVersions supportedVersions() {
+        return supported;
     }
 
     /** The store's condition when it was opened. */

@@ -33,6 +33,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.WeakHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /** The rules that keep the protocols deterministic and the floors apart. */
@@ -172,6 +174,17 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("org.slf4j..")
             .because("a protocol tells its observers by effects; the driver logs them, at a bounded rate");
+
+    @ArchTest
+    static final ArchRule DRIVERS_ASK_THEIR_HOST = noClasses()
+            .that()
+            .resideInAPackage(CORE + ".driver..")
+            .should()
+            .callCodeUnitWhere(describe(CLOCK.getDescription(), call -> CLOCK.test(call.getTarget())))
+            .orShould()
+            .dependOnClassesThat(belongToAnyOf(
+                    Thread.class, Executor.class, Executors.class, java.security.SecureRandom.class, Random.class))
+            .because("the simulator runs them on virtual time, in one thread");
 
     // --- packages of the core
 

@@ -20,12 +20,12 @@ final class CheckpointForProofTest {
     private void ask() {
         Request request = new Request(new RequestId(new ClientId(0), 1, 2), Bytes.EMPTY, Request.Kind.CHECKPOINT);
         Verified<Request> sealed = cluster.keys.request(cluster.first, request);
-        cluster.machines().forEach(machine -> machine.on(new Event.Received(sealed)));
+        cluster.machines().forEach(machine -> machine.handle(new Event.Received(sealed)));
         cluster.run();
     }
 
     private ProtocolStatus backup() {
-        return cluster.machine(2).replica().status();
+        return cluster.machine(2).status();
     }
 
     @Test
@@ -41,7 +41,7 @@ final class CheckpointForProofTest {
     void aPrimaryThatDoesNotFillIsReplacedByOneThatDoes() {
         cluster.execute(1);
         cluster.lose((from, to, type) ->
-                from == 0 && cluster.machine(to).replica().status().ordered().value() >= 2);
+                from == 0 && cluster.machine(to).status().ordered().value() >= 2);
         ask();
         cluster.tick(5);
         assertThat(backup().executed().value()).isEqualTo(2);

@@ -80,7 +80,7 @@ final class Cluster {
                 replicas, limits.with(Limit.CHECKPOINT_INTERVAL, INTERVAL).with(Limit.WINDOW, WINDOW));
         this.first = keys.config();
         correct.forEach(id -> machines.put(id, new Machine(this, id)));
-        machines.values().forEach(Machine::start);
+        machines.values().forEach(machine -> machine.start(true));
         run();
     }
 
@@ -166,7 +166,7 @@ final class Cluster {
     }
 
     private void drain() {
-        machines.values().forEach(machine -> machine.on(new Event.Drained(clock)));
+        machines.values().forEach(machine -> machine.handle(new Event.Drained(clock)));
     }
 
     private void deliver(InFlight message) {
@@ -209,7 +209,8 @@ final class Cluster {
     private void request(long number) {
         Bytes operation = Bytes.wrap(("op" + number).getBytes(StandardCharsets.UTF_8));
         machines.values()
-                .forEach(machine -> machine.on(new Event.Received(keys.request(machine.config(), number, operation))));
+                .forEach(machine ->
+                        machine.handle(new Event.Received(keys.request(machine.config(), number, operation))));
         drain();
     }
 
@@ -271,8 +272,8 @@ final class Cluster {
     @Override
     public String toString() {
         StringBuilder all = new StringBuilder();
-        machines.forEach((id, machine) ->
-                all.append(Arrays.asList(id, machine.replica().status())).append('\n'));
+        machines.forEach(
+                (id, machine) -> all.append(Arrays.asList(id, machine.status())).append('\n'));
         return all.toString();
     }
 }

@@ -68,14 +68,14 @@ final class EpochTest extends History {
         cluster.execute(1);
 
         assertThat(machine(2).executed).hasSize(cluster.requests());
-        assertThat(machine(2).replica().status().view()).isEqualTo(new View(1));
+        assertThat(machine(2).status().view()).isEqualTo(new View(1));
     }
 
     private void replacePrimaryZero() {
         cluster.cutOff(0);
         cluster.request();
         cluster.tick(TICKS);
-        assertThat(machine(1).replica().status().view()).isEqualTo(new View(1));
+        assertThat(machine(1).status().view()).isEqualTo(new View(1));
     }
 
     /** Nobody else has what it said last: where that is missing its stream goes on nowhere. */

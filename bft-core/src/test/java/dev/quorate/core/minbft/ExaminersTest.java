@@ -163,7 +163,7 @@ final class ExaminersTest extends History {
         enter(1);
         order(1, WITH_STARTS, lie);
         cluster.heal(4);
-        for (int ticks = 0; machine(4).replica().status().executed().value() < WITH_STARTS; ticks++) {
+        for (int ticks = 0; machine(4).status().executed().value() < WITH_STARTS; ticks++) {
             assertThat(ticks).isLessThan(200);
             cluster.tick(1);
         }

@@ -213,7 +213,7 @@ abstract class History {
         for (int id : from) {
             tell(seal(new ReqViewChange(new ReplicaId(id), new View(view))));
         }
-        assertThat(self().replica().status().view()).isEqualTo(new View(view));
+        assertThat(self().status().view()).isEqualTo(new View(view));
     }
 
     // --- what a replica did

@@ -2,6 +2,7 @@ package dev.quorate.core.minbft;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
@@ -23,6 +24,10 @@ final class Keys {
     /** The first configuration. */
     ClusterConfig config() {
         return cluster.config();
+    }
+
+    Identity replica(int id) {
+        return cluster.replica(id);
     }
 
     /** Of a replica in one epoch. */

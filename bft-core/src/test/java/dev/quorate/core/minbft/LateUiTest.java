@@ -23,7 +23,7 @@ final class LateUiTest extends History {
         changeTo(3);
         cluster.tick(3); // Replica 2 gets the BEGIN, and follows.
         cluster.execute(40);
-        machine(2).on(ui);
+        machine(2).handle(ui);
         cluster.tick(100);
         assertThat(machine(2).executed).hasSize(cluster.requests());
 
@@ -38,7 +38,7 @@ final class LateUiTest extends History {
         for (int id = 0; id < 3; id++) {
             ReplicaId from = new ReplicaId(id);
             Event wish = new Event.Received(seal(new ReqViewChange(from, new View(view))));
-            cluster.machines().stream().filter(to -> !to.id.equals(from)).forEach(to -> to.on(wish));
+            cluster.machines().stream().filter(to -> !to.id.equals(from)).forEach(to -> to.handle(wish));
         }
         cluster.run();
     }

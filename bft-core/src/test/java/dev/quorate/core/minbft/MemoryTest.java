@@ -38,7 +38,7 @@ final class MemoryTest extends History {
                 tell(checkpoint(0, at, PINNED));
             }
         }
-        assertThat(self().replica().status().stable().value()).isEqualTo(12);
+        assertThat(self().status().stable().value()).isEqualTo(12);
     }
 
     /** What the correct replica has of the primary's stream. */
@@ -200,10 +200,10 @@ final class MemoryTest extends History {
             tell(prepare(0, at, at <= 4 ? batch(at) : Batches.nullBatch()));
         }
         tell(checkpoint(0, 4, PINNED), prepare(0, 9, marks(checkpoint(0, 4, PINNED), checkpoint(1, 4, PINNED))));
-        assertThat(self().replica().status().executed().value()).isEqualTo(8);
+        assertThat(self().status().executed().value()).isEqualTo(8);
 
         tell(checkpoint(0, 8, PINNED));
 
-        assertThat(self().replica().status().executed().value()).isEqualTo(9);
+        assertThat(self().status().executed().value()).isEqualTo(9);
     }
 }

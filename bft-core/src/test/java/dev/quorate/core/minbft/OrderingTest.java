@@ -222,7 +222,7 @@ final class OrderingTest extends History {
         long far = 10L * Cluster.WINDOW;
         tell(stable(checkpoint(0, far, fromTheBeginning(3)), checkpoint(2, far, fromTheBeginning(3))));
 
-        assertThat(self().replica().status().stable().value()).isEqualTo(far);
+        assertThat(self().status().stable().value()).isEqualTo(far);
         assertThat(self().drafts()).isEqualTo(1);
     }
 

@@ -65,7 +65,7 @@ final class PassingOverTest extends History {
         cluster.tick(9);
 
         assertThat(machine(2).executed).containsExactly("op1", "op2");
-        assertThat(machine(2).replica().status().view()).isEqualTo(new View(2));
+        assertThat(machine(2).status().view()).isEqualTo(new View(2));
     }
 
     @Test
@@ -125,7 +125,7 @@ final class PassingOverTest extends History {
             Verified<ReqViewChange> wish = seal(new ReqViewChange(new ReplicaId(id), new View(view)));
             cluster.machines().stream()
                     .filter(machine -> !machine.id.equals(wish.message().replica()))
-                    .forEach(machine -> machine.on(new Event.Received(wish)));
+                    .forEach(machine -> machine.handle(new Event.Received(wish)));
         }
         cluster.run();
     }

@@ -1,6 +1,7 @@
 package dev.quorate.core.minbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
@@ -64,7 +65,7 @@ final class RestartTest extends History {
         cluster.execute(14);
         cluster.lose((from, to, type) -> type == MessageType.CHECKPOINT);
         cluster.execute(8);
-        assertThat(machine(1).replica().status().stable().value()).isEqualTo(28);
+        assertThat(machine(1).status().stable().value()).isEqualTo(28);
         machine(0).restart();
         machine(1).restart();
 
@@ -79,10 +80,10 @@ final class RestartTest extends History {
     }
 
     private void tickUntilView(int replica, long view) {
-        for (int i = 0; i < 200 && machine(replica).replica().status().view().number() < view; i++) {
+        for (int i = 0; i < 200 && machine(replica).status().view().number() < view; i++) {
             cluster.tick(1);
         }
-        assertThat(machine(replica).replica().status().view()).isEqualTo(new View(view));
+        assertThat(machine(replica).status().view()).isEqualTo(new View(view));
     }
 
     /**
@@ -154,7 +155,7 @@ final class RestartTest extends History {
     @Test
     void aPrimaryThatWasLeftBehindProposesNothingMoreInItsView() {
         leaveBehind(8);
-        assertThat(machine(0).replica().status().view()).isEqualTo(View.ZERO);
+        assertThat(machine(0).status().view()).isEqualTo(View.ZERO);
 
         ask(9, 0);
         assertThat(said(machine(0), MinPrepare.class)).hasSize(1);
@@ -169,7 +170,7 @@ final class RestartTest extends History {
     void v8WhoFetchesAStateLearnsInWhichViewTheOthersAre() {
         leaveBehind(20);
 
-        assertThat(machine(0).replica().status().view()).isEqualTo(new View(1));
+        assertThat(machine(0).status().view()).isEqualTo(new View(1));
     }
 
     /** What it left the first view with lies far below that checkpoint. Without it, this replica would vote there again. */
@@ -177,8 +178,8 @@ final class RestartTest extends History {
     void c5AReplicaThatKnowsOfACheckpointAndLacksItsStateStaysInItsView() {
         begin(3);
         cluster.execute(1);
-        cluster.machines().forEach(machine -> machine.on(new Event.PeerDisconnected(new ReplicaId(0))));
-        cluster.machines().forEach(machine -> machine.on(new Event.PeerConnected(new ReplicaId(0))));
+        cluster.machines().forEach(machine -> machine.handle(new Event.PeerDisconnected(new ReplicaId(0))));
+        cluster.machines().forEach(machine -> machine.handle(new Event.PeerConnected(new ReplicaId(0))));
         cluster.tick(5);
         cluster.execute(2);
         cluster.cutOff(2);
@@ -186,10 +187,10 @@ final class RestartTest extends History {
         cluster.heal(2);
         cluster.lose((from, to, type) -> to == 2 && type != MessageType.MIN_STATUS && type != MessageType.STABLE);
         cluster.tick(40);
-        assertThat(machine(2).replica().status().stable().value()).isGreaterThanOrEqualTo(24);
+        assertThat(machine(2).status().stable().value()).isGreaterThanOrEqualTo(24);
 
         machine(2).restart();
-        assertThat(machine(2).replica().status().view()).isEqualTo(new View(1));
+        assertThat(machine(2).status().view()).isEqualTo(new View(1));
 
         cluster.lose((from, to, type) -> false);
         cluster.tick(10);
@@ -200,8 +201,8 @@ final class RestartTest extends History {
 
     /** All leave the view of this primary. */
     private void replace(int primary) {
-        cluster.machines().forEach(machine -> machine.on(new Event.PeerDisconnected(new ReplicaId(primary))));
-        cluster.machines().forEach(machine -> machine.on(new Event.PeerConnected(new ReplicaId(primary))));
+        cluster.machines().forEach(machine -> machine.handle(new Event.PeerDisconnected(new ReplicaId(primary))));
+        cluster.machines().forEach(machine -> machine.handle(new Event.PeerConnected(new ReplicaId(primary))));
         cluster.tick(5);
     }
 
@@ -227,7 +228,7 @@ final class RestartTest extends History {
         machine(0).restart();
 
         assertThat(notices(machine(0), Notice.ViewLeft.class)).isEmpty();
-        assertThat(machine(0).replica().status().view()).isEqualTo(new View(2));
+        assertThat(machine(0).status().view()).isEqualTo(new View(2));
     }
 
     /** The disk is slow, so its VIEW-CHANGE waits. */
@@ -246,7 +247,7 @@ final class RestartTest extends History {
         assertThat(said(self(), MinViewChange.class)).containsExactly(new MinViewChange(self().id, new View(1)));
     }
 
-    /** Its volume was missing: it asked to rejoin, and then it was started with its own store again. */
+    /** It asked to rejoin with a new generation of its USIG. Then its store and its USIG were put back. */
     @Test
     void u4AReplicaThatRanOnceWithoutItsStoreTakesPartInTheEnd() {
         begin(3);
@@ -257,8 +258,10 @@ final class RestartTest extends History {
         cluster.tick(3);
         cluster.lose((from, to, type) -> false);
         putBack.run();
+        assertThatThrownBy(() -> cluster.tick(110)).hasMessageContaining("move the replica's store away");
+        machine(2).forget();
         cluster.tick(110);
-        assertThat(machine(0).config().epoch().renewals()).isPositive();
+        assertThat(machine(0).config().epoch().renewals()).isEqualTo(2);
 
         cluster.cutOff(1);
         cluster.execute(5);
@@ -280,7 +283,7 @@ final class RestartTest extends History {
         cluster.lose((from, to, type) -> false);
         cluster.tick(2);
         cluster.repeat();
-        assertThat(machine(1).replica().status().view()).isEqualTo(new View(1));
+        assertThat(machine(1).status().view()).isEqualTo(new View(1));
         assertThat(machine(2).executed).hasSize(2);
     }
 
@@ -291,7 +294,7 @@ final class RestartTest extends History {
         self().restart();
         cluster.tick(2);
 
-        assertThat(self().replica().status().view()).isEqualTo(new View(1));
+        assertThat(self().status().view()).isEqualTo(new View(1));
         assertThat(said(self(), MinNewView.class)).isEmpty();
         assertThat(said(self(), FetchLog.class)).isEmpty();
     }

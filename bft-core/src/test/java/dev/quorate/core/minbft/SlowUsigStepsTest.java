@@ -52,7 +52,7 @@ final class SlowUsigStepsTest extends History {
         cluster.lose((from, to, type) -> to == 2 && type == MessageType.MIN_PREPARE && from == 0);
         cluster.execute(1);
         cluster.cutOff(0);
-        List.of(1, 2).forEach(id -> machine(id).on(new Event.PeerDisconnected(new ReplicaId(0))));
+        List.of(1, 2).forEach(id -> machine(id).handle(new Event.PeerDisconnected(new ReplicaId(0))));
         cluster.run();
 
         cluster.tick(3);
@@ -80,7 +80,7 @@ final class SlowUsigStepsTest extends History {
         begin(3);
         machine(2).hold(Event.Certified.class);
         cluster.execute(Cluster.INTERVAL + 1);
-        assertThat(machine(2).replica().status().stable().value()).isEqualTo(Cluster.INTERVAL);
+        assertThat(machine(2).status().stable().value()).isEqualTo(Cluster.INTERVAL);
 
         machine(2).restart();
         machine(2).release();
@@ -122,7 +122,7 @@ final class SlowUsigStepsTest extends History {
         machine(2).hold(Event.Certified.class);
         cluster.execute(3);
         cluster.cutOff(0);
-        List.of(1, 2).forEach(id -> machine(id).on(new Event.PeerDisconnected(new ReplicaId(0))));
+        List.of(1, 2).forEach(id -> machine(id).handle(new Event.PeerDisconnected(new ReplicaId(0))));
         cluster.run();
 
         machine(2).release();

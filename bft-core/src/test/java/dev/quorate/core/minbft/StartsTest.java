@@ -51,10 +51,10 @@ final class StartsTest extends History {
         }
 
         tell(seal(wrong));
-        assertThat(self().replica().status().stable().value()).isZero();
+        assertThat(self().status().stable().value()).isZero();
 
         tell(checkpoint(1, 4, fromTheBeginning(3)));
-        assertThat(self().replica().status().stable().value()).isEqualTo(4);
+        assertThat(self().status().stable().value()).isEqualTo(4);
     }
 
     /** Replica 0 leads, and executes all of this with replica 2. */
@@ -62,7 +62,7 @@ final class StartsTest extends History {
         for (int at = 1; at <= last; at++) {
             Batch batch = batch(at);
             if (marks && at % Cluster.WINDOW == 1 && at > 1) {
-                long stable = self().replica().status().stable().value();
+                long stable = self().status().stable().value();
                 Verified<Checkpoint> word = sent(self(), Checkpoint.class).stream()
                         .filter(sent -> sent.message().sequenceNumber().value() == stable)
                         .findFirst()
@@ -155,7 +155,7 @@ final class StartsTest extends History {
 
     /** How far its state is behind the stable checkpoint. */
     private long lag(int replica) {
-        ProtocolStatus status = machine(replica).replica().status();
+        ProtocolStatus status = machine(replica).status();
         return status.stable().value() - status.executed().value();
     }
 
@@ -243,7 +243,7 @@ final class StartsTest extends History {
                 tell(checkpoint(signer, at, signer == 0 ? byCorrect : byFaulty));
             }
         }
-        assertThat(self().replica().status().stable().value()).isEqualTo(12);
+        assertThat(self().status().stable().value()).isEqualTo(12);
         demand(4, 0, 1);
         tell(second);
 

@@ -129,10 +129,10 @@ final class StreamsTest extends History {
 
         tell(seal(new MinStatus(new ReplicaId(0), new View(5), true, none, none, List.of(0L, 0L, 0L))));
         tell(seal(new MinStatus(new ReplicaId(1), new View(5), true, none, none, List.of(0L, 0L, 0L))));
-        assertThat(self().replica().status().view()).isEqualTo(View.ZERO);
+        assertThat(self().status().view()).isEqualTo(View.ZERO);
 
         tell(viewChange(0, 5), viewChange(1, 5));
-        assertThat(self().replica().status().view()).isEqualTo(new View(5));
+        assertThat(self().status().view()).isEqualTo(new View(5));
     }
 
     @Test
@@ -146,7 +146,7 @@ final class StreamsTest extends History {
         cluster.tick(60);
 
         assertThat(machine(2).executed).hasSize(41).isEqualTo(machine(1).executed);
-        assertThat(machine(2).replica().status().view()).isEqualTo(new View(1));
+        assertThat(machine(2).status().view()).isEqualTo(new View(1));
     }
 
     @Test
@@ -159,7 +159,7 @@ final class StreamsTest extends History {
         cluster.tick(80);
 
         assertThat(machine(4).executed).hasSize(4);
-        assertThat(machine(4).replica().status().view()).isEqualTo(new View(2));
+        assertThat(machine(4).status().view()).isEqualTo(new View(2));
     }
 
     /** All that was said in these views is kept until then. */
@@ -171,16 +171,16 @@ final class StreamsTest extends History {
         cluster.execute(7);
         for (int view = 0; view < views; view++) {
             ReplicaId primary = new ReplicaId(view % 3);
-            cluster.machines().forEach(machine -> machine.on(new Event.PeerDisconnected(primary)));
-            cluster.machines().forEach(machine -> machine.on(new Event.PeerConnected(primary)));
+            cluster.machines().forEach(machine -> machine.handle(new Event.PeerDisconnected(primary)));
+            cluster.machines().forEach(machine -> machine.handle(new Event.PeerConnected(primary)));
             cluster.run();
         }
         cluster.lose((from, to, type) -> false);
         cluster.tick(25);
-        assertThat(machine(0).replica().status().stable().value()).isEqualTo(4);
+        assertThat(machine(0).status().stable().value()).isEqualTo(4);
 
         cluster.execute(1);
         assertThat(machine(0).executed).hasSize(8);
-        assertThat(machine(0).replica().status().view()).isEqualTo(new View(views));
+        assertThat(machine(0).status().view()).isEqualTo(new View(views));
     }
 }

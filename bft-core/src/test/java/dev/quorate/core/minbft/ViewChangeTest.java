@@ -122,7 +122,7 @@ final class ViewChangeTest extends History {
         self().hold(Event.Certified.class);
         tell(accept(0, beginning(1, 0)));
         tell(cluster.keys.request(cluster.first, 1, batch(1).encoded()));
-        assertThat(self().replica().status().view()).isEqualTo(new View(1));
+        assertThat(self().status().view()).isEqualTo(new View(1));
         assertThat(proposed(1)).isEmpty();
 
         self().release();
@@ -267,10 +267,10 @@ final class ViewChangeTest extends History {
         cluster.request();
         tellAll(seal(new ReqViewChange(new ReplicaId(0), new View(view))));
         tellAll(seal(new ReqViewChange(new ReplicaId(1), new View(view))));
-        for (int i = 0; i < 60 && machine(2).replica().status().view().number() < view; i++) {
+        for (int i = 0; i < 60 && machine(2).status().view().number() < view; i++) {
             cluster.tick(1);
         }
-        assertThat(machine(2).replica().status().view()).isEqualTo(new View(view));
+        assertThat(machine(2).status().view()).isEqualTo(new View(view));
     }
 
     /** Nobody votes for that, so it has the lowest counter of all without anybody's noticing. */

@@ -29,8 +29,8 @@ class EpochThatNobodyElseEntersTest extends FourReplicas {
     @DisplayName("a replica that fetches the last state of an epoch enters only the epoch that follows it")
     void followsTheChange() {
         List<String> entered = new ArrayList<>();
-        cluster.listen((from, message) -> {
-            if (from == 3 && message instanceof Handover) {
+        cluster.listenForEntries(replica -> {
+            if (replica == 3) {
                 entered.add(cluster.epoch(3).toString());
             }
         });
@@ -45,8 +45,8 @@ class EpochThatNobodyElseEntersTest extends FourReplicas {
     void crashesMeanwhile() {
         List<Runnable> restarts = new ArrayList<>();
         cluster.restoreSlowly(3);
-        cluster.listen((from, message) -> {
-            if (from == 3 && message instanceof Handover && restarts.isEmpty()) {
+        cluster.listenForEntries(replica -> {
+            if (replica == 3 && restarts.isEmpty()) {
                 restarts.add(cluster.backup(3)); // It crashes here: nothing that follows is stored or sent.
                 cluster.cutOff(3);
             }

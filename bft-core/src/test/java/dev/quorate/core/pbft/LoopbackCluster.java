@@ -3,12 +3,14 @@ package dev.quorate.core.pbft;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
+import dev.quorate.core.driver.TestStore;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -58,10 +61,12 @@ public final class LoopbackCluster {
     private final Map<Bytes, Verified<Handover>> handovers = new HashMap<>();
 
     private final long[] clocks;
+    private long elapsedMillis;
     private final List<String> replies = new ArrayList<>();
     private final List<Integer> reads = new ArrayList<>();
     private final List<Notice> notices = new ArrayList<>();
     private final List<String> sent = new ArrayList<>();
+    private IntConsumer entries = replica -> {};
     private BiConsumer<Integer, Message> listener = (from, message) -> {};
 
     /** An operation, and what was agreed on for it. */
@@ -77,7 +82,7 @@ public final class LoopbackCluster {
         ClusterConfig config = keys.config();
         this.clocks = new long[config.n()];
         for (int i = 0; i < config.n(); i++) {
-            replicas.add(new LoopbackReplica(this, keys, config, i, predicts));
+            replicas.add(new LoopbackReplica(this, keys, i, predicts));
         }
         replicas.forEach(replica -> replica.start(true));
     }
@@ -114,7 +119,7 @@ public final class LoopbackCluster {
      */
     public Runnable backup(int replica) {
         LoopbackReplica original = replicas.get(replica);
-        LoopbackStore store = original.store.copy();
+        TestStore store = original.store.copy();
         TestUsigs.Counter usig = original.usig.copy();
         return () -> {
             original.store = store;
@@ -136,13 +141,13 @@ public final class LoopbackCluster {
 
     /** The replica starts with an empty store, and is told that it never ran before. */
     public void startFirst(int replica) {
-        replicas.get(replica).store = new LoopbackStore();
+        replicas.get(replica).store = new TestStore();
         begin(replica, true);
     }
 
     /** The replica starts anew, knows that it has forgotten everything, and rejoins. */
     public void restartAmnesic(int replica) {
-        replicas.get(replica).store = new LoopbackStore();
+        replicas.get(replica).store = new TestStore();
         begin(replica, false);
     }
 
@@ -283,7 +288,8 @@ public final class LoopbackCluster {
     /** Status intervals pass. */
     public void tick(int times) {
         for (int t = 0; t < times; t++) {
-            replicas.forEach(LoopbackReplica::tick);
+            elapsedMillis += config(0).limits().get(Limit.STATUS_INTERVAL);
+            replicas.forEach(LoopbackReplica::fireTimers);
             run();
         }
     }
@@ -299,7 +305,7 @@ public final class LoopbackCluster {
         Peer from = message.message() instanceof ClientMessage request
                 ? new Peer.OfClient(request.client())
                 : new Peer.OfReplica(((ReplicaMessage) message.message()).replica());
-        replicas.get(to).receive(from, message);
+        replicas.get(to).deliver(from, message);
     }
 
     /** Whether a replica would accept a message from its sender. Nothing is delivered. */
@@ -328,18 +334,26 @@ public final class LoopbackCluster {
                     return;
                 }
             } else if (!cutOff.contains(next.from) && !cutOff.contains(next.to) && !lost.test(next)) {
-                replicas.get(next.to).receive(new Peer.OfReplica(new ReplicaId(next.from)), next.message);
+                replicas.get(next.to).deliver(new Peer.OfReplica(new ReplicaId(next.from)), next.message);
             }
         }
     }
 
     // --- what the replicas do
 
+    /** The time of their timers. */
+    long elapsedMillis() {
+        return elapsedMillis;
+    }
+
     void send(int from, ReplicaId to, Verified<? extends Message> message) {
         network.add(new InFlight(from, to.value(), message));
     }
 
     void broadcast(int from, Verified<? extends Message> message) {
+        if (message.message() instanceof Handover) {
+            handovers.put(message.frame(), message.as(Handover.class));
+        }
         listener.accept(from, message.message());
         sent.add(new ReplicaId(from) + " " + message.message().type());
         for (int to = 0; to < replicas.size(); to++) {
@@ -349,12 +363,6 @@ public final class LoopbackCluster {
         }
     }
 
-    /** The epoch has ended for a replica, which tells everybody how. */
-    void ended(int replica, Verified<Handover> handover) {
-        handovers.put(handover.frame(), handover);
-        broadcast(replica, handover);
-    }
-
     /** A replica tells another one how its epoch has ended. */
     void tell(int from, Peer to, Bytes handover) {
         if (to instanceof Peer.OfReplica late) {
@@ -362,10 +370,14 @@ public final class LoopbackCluster {
         }
     }
 
-    void answer(int replica, ReplicaMessage answer) {
+    void answer(int replica, Message answer) {
         if (answer instanceof Reply reply) {
             replies.add(replica + ":" + new String(reply.answer().value().toArray(), StandardCharsets.UTF_8));
         }
+    }
+
+    void entered(int replica) {
+        entries.accept(replica);
     }
 
     void report(Notice notice) {
@@ -377,6 +389,11 @@ public final class LoopbackCluster {
     /** From now on {@code to} is told at once what each replica says to all others. */
     public void listen(BiConsumer<Integer, Message> to) {
         listener = to;
+    }
+
+    /** From now on {@code to} is told when a replica has stored the epoch that it enters, and has done nothing in it. */
+    public void listenForEntries(IntConsumer to) {
+        entries = to;
     }
 
     /** Which replica has broadcast which types of messages since this was last asked. */

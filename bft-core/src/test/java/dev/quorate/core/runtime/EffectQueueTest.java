@@ -141,15 +141,6 @@ final class EffectQueueTest implements EffectQueue.Store {
         assertThat(happened).containsExactly("persist 1", report, halt);
     }
 
-    @Test
-    void whatIsCancelledDoesNotHappen() {
-        apply(record(1));
-        apply(effect(2));
-        assertThat(queue.cancel()).containsExactly(record(1), effect(2));
-        storeIsDone();
-        assertThat(happened).doesNotContain(effect(2));
-    }
-
     @Override
     public void persist(List<Effect.Persist> records) throws StoreException {
         if (broken) {

@@ -105,7 +105,7 @@ public sealed interface Observation {
     record StateKept(long atNanos, ReplicaId replica, SequenceNumber sequenceNumber) implements Observation {}
 
     /** A correct replica's engine has the map of a checkpoint. {@link StateKept} follows. */
-    record MapStored(long atNanos, ReplicaId replica, SequenceNumber sequenceNumber) implements Observation {}
+    record MapStored(long atNanos, ReplicaId replica) implements Observation {}
 
     /**
      * A correct client was asked for an operation.

@@ -10,19 +10,19 @@ import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.node.client.ClientDriver;
+import dev.quorate.simulator.node.client.SessionRun;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** One session of a correct client, on production's state machine. */
 final class ClientParty extends Party implements SimNetwork.Node {
-    private final ClientDriver driver;
+    private final SessionRun driver;
     private long tickets;
     private int open;
 
     ClientParty(World world, ClientId id) {
         super(world, new Peer.OfClient(id));
-        driver = new ClientDriver(world, id, 1, this::ended);
+        driver = new SessionRun(world, id, 1, this::ended);
         world.network().attach(peer, this);
     }
 

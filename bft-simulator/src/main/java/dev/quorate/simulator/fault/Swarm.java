@@ -5,6 +5,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.driver.Host;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
@@ -181,11 +182,13 @@ public final class Swarm {
 
     private NodeTiming timing() {
         Randomness random = seed.stream("swarm: timing");
-        return new NodeTiming(
-                random.chance(0.2) ? 0 : random.skewed(10_000, 20 * MILLI),
-                random.skewed(1_000, 5 * MILLI),
-                random.skewed(1_000, 50 * MILLI),
-                random.chance(0.3) ? 0 : random.skewed(1_000, 2 * MILLI));
+        long sync = random.chance(0.2) ? 0 : random.skewed(10_000, 20 * MILLI);
+        long execution = random.skewed(1_000, 5 * MILLI);
+        long snapshot = random.skewed(1_000, 50 * MILLI);
+        long drain = random.chance(0.3) ? 0 : random.skewed(1_000, 2 * MILLI);
+        // Short rounds that each take long would be a replica that cannot keep up with any load.
+        int round = sync + drain < MILLI / 2 ? random.pick(List.of(1, 4, Host.LONGEST_ROUND)) : Host.LONGEST_ROUND;
+        return new NodeTiming(sync, execution, snapshot, drain, round);
     }
 
     private LinkConditions conditions() {

@@ -1,17 +1,19 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.driver.Inbox;
+import dev.quorate.core.driver.Network;
+import dev.quorate.core.driver.Rounds;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.runtime.EffectQueue;
-import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -21,19 +23,17 @@ import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.journal.SimEvent;
-import dev.quorate.simulator.kernel.Randomness;
-import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.situation.Situation;
-import dev.quorate.usig.UniqueIdentifier;
-import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** Drives the protocol of one epoch as the production driver does, and shows the checkers what it does. */
-final class EpochRun {
+/** A replica's channels in one epoch. It shows the checkers what the protocol does. */
+final class EpochRun implements Network {
     private static final int MANY_PARTS = 50;
 
     /** What the outcome of validation depends on, besides the frame and its sender. */
@@ -44,7 +44,7 @@ final class EpochRun {
     private final ReplicaCore core;
     private final Outbox outbox;
     private final ProcessRun process;
-    private final EffectQueue effects;
+    private final Rounds rounds;
 
     private final ClusterConfig config;
 
@@ -52,24 +52,20 @@ final class EpochRun {
 
     private final Places places;
     private final List<Peer> others;
-    private final Handovers handovers;
     private final StoredRecords records = new StoredRecords();
     /** Empty for a faulty replica. */
     private final Optional<ReplicaWatch> watch;
-    /** Looked up only, never iterated over. */
-    private final Map<TimerId, Scheduler.Cancellable> timers = new HashMap<>();
+    /** By machine. Looked up only, never iterated over. */
+    private final Map<Peer, Inbox> inboxes = new HashMap<>();
+    /** The machines whose channels have broken, as far as the replica was told. Looked up only. */
+    private final Set<Peer> lost = new HashSet<>();
 
-    private final Randomness random;
-
-    private boolean alive = true;
-    private boolean draining;
-
-    EpochRun(World world, SimReplica replica, ProcessRun process, Randomness random) {
-        ReplicaLifecycle.Current current = process.lifecycle().current();
+    EpochRun(World world, SimReplica replica, ProcessRun process, Rounds rounds) {
+        ReplicaLifecycle.Current current = rounds.epoch();
         this.world = world;
         this.replica = replica;
         this.process = process;
-        this.random = random;
+        this.rounds = rounds;
         this.core = current.core();
         this.config = current.membership().config();
         this.outbox = replica.outboxIn(config);
@@ -78,16 +74,9 @@ final class EpochRun {
         this.others = places.all().stream()
                 .filter(machine -> !machine.equals(replica.peer()))
                 .toList();
-        this.handovers = current.membership().handovers();
-        this.effects = new EffectQueue(process.lifecycle(), process.disk(), this::apply);
         this.watch = replica.isWatched()
                 ? Optional.of(new ReplicaWatch(replica.id(), core, config, new Watched()))
                 : Optional.empty();
-    }
-
-    void end() {
-        alive = false;
-        effects.cancel();
     }
 
     ProtocolStatus status() {
@@ -102,16 +91,7 @@ final class EpochRun {
         return config;
     }
 
-    Places places() {
-        return places;
-    }
-
-    /** Runs something unless this epoch has ended by then; a paused replica does it when it resumes. */
-    private void ifAlive(Runnable step) {
-        if (alive) {
-            replica.whenRunning(step);
-        }
-    }
+    // --- what comes in
 
     void receive(Packet packet, long sentAtNanos) {
         Optional<Peer> sender = places.memberAt(packet.from());
@@ -119,174 +99,134 @@ final class EpochRun {
             world.network().lose(packet, replica.peer(), "the receiver does not know the sender");
             return;
         }
-
-        Validation validation =
-                world.validatedFrames().of(Places.from(sender.get(), packet), core.validator(), context);
-        if (validation instanceof Validation.Rejected) {
-            handovers
-                    .answerTo(packet.frame())
-                    .ifPresent(news -> world.network().send(new Packet(replica.peer(), news), packet.from()));
-        }
+        Inbox inbox = inboxes.computeIfAbsent(packet.from(), machine -> rounds.inbox(new Link(machine, sender.get())));
+        Validation validation = inbox.screen(
+                packet.frame(),
+                world.validatedFrames().of(Places.from(sender.get(), packet), core.validator(), context));
         world.journal()
                 .add(new SimEvent.Delivered(
                         world.now(), sentAtNanos, packet.from(), replica.peer(), packet.frame(), validation));
         if (validation instanceof Validation.Accepted accepted) {
             outbox.delayNanos(accepted.message(), packet.from())
-                    .ifPresent(nanos -> after(nanos, () -> take(accepted.message())));
+                    .ifPresent(nanos -> after(nanos, () -> take(accepted.message(), inbox)));
         } else if (validation instanceof Validation.Rejected rejected) {
             world.coverage().count("rejected by validation: " + rejected.reason());
         }
-    }
-
-    private void take(Verified<? extends Message> valid) {
-        outbox.received(valid).forEach(message -> handle(new Event.Received(message)));
-    }
-
-    void start(Event.Recovered recovered) {
-        give(recovered);
-        handle(new Event.Started(replica.secret()));
-    }
-
-    /** Gives the protocol an event, and carries out what it wants; the time before the first of those that it gathers. */
-    void handle(Event event) {
-        if (!alive) {
-            return;
-        }
-        if (draining || event instanceof Event.Drained) {
-            give(event);
-            return;
-        }
-        Event clock = new Event.ClockRead(replica.wallClockMillis());
-        boolean first = event instanceof Event.Started;
-        give(first ? event : clock);
-        give(first ? clock : event);
-        if (alive) {
-            draining = true;
-            world.scheduler()
-                    .after(
-                            random.between(0, world.timing().maxDrainNanos()),
-                            () -> ifAlive(() -> {
-                                draining = false;
-                                handle(new Event.Drained(replica.wallClockMillis()));
-                            }));
-        }
-    }
-
-    private void give(Event event) {
-        if (!alive) {
-            return; // What it was given before has ended it.
-        }
-        List<Effect> wanted;
-        try {
-            wanted = core.protocol().handle(event);
-        } catch (RuntimeException e) {
-            world.violated(Invariant.SURVIVES_INPUT.violated(id() + " throws " + e + " when it handles " + event));
-            replica.stop("it threw " + e);
-            return;
-        }
-        watch.ifPresent(it -> it.handled(event, wanted));
-        effects.add(wanted);
-        effects.apply();
-    }
-
-    private void apply(Effect effect) {
-        watch.ifPresent(it -> it.applied(effect));
-        if (effect instanceof Effect.Send send) {
-            outbox.send(send.message(), List.of(places.of(send.to())));
-        } else if (effect instanceof Effect.Broadcast broadcast) {
-            outbox.send(broadcast.message(), others);
-        } else if (effect instanceof Effect.SendToClient reply) {
-            outbox.send(reply.reply(), List.of(new Peer.OfClient(reply.to())));
-        } else if (effect instanceof Effect.Execute execute) {
-            process.service().give(execute, this::handle);
-        } else if (effect instanceof Effect.ForService work) {
-            if (work instanceof Effect.InstallState install
-                    && install.image().chunks().size() >= MANY_PARTS) {
-                world.situations().reached(Situation.LARGE_STATE_FETCHED);
-            }
-            process.service().give(work, this::handle);
-        } else if (effect instanceof Effect.StartTimer start) {
-            startTimer(start);
-        } else if (effect instanceof Effect.StopTimer stop) {
-            cancel(stop.timer());
-        } else if (effect instanceof Effect.Report report) {
-            world.journal().add(new SimEvent.Noticed(world.now(), id(), report.notice()));
-            replica.noticed(report.notice());
-        } else if (effect instanceof Effect.EndEpoch end) {
-            outbox.send(end.handover(), others);
-            for (ClientInfo client : config.clients()) {
-                outbox.send(end.handover(), List.of(new Peer.OfClient(client.id())));
-            }
-            process.nextEpoch(end);
-        } else if (effect instanceof Effect.Certify wanted) {
-            certify(wanted);
-        } else if (effect instanceof Effect.RenewUsig renew) {
-            process.disk().succeeds(() -> handle(process.lifecycle().renew(renew)));
-        } else if (effect instanceof Effect.Halt halt) {
-            replica.stop(halt.reason());
-        } else if (effect instanceof Effect.Persist record) {
-            records.add(record);
-        } else if (effect instanceof Effect.Discard discard) {
-            records.discard(discard);
-            replica.discarded(records.size());
-        } else {
-            throw new IllegalStateException("the simulator does not know what to do with " + effect);
-        }
-    }
-
-    /** The counter moves at some moment of a slow USIG's time, so a crash may come before or after that. */
-    private void certify(Effect.Certify wanted) {
-        long usual = world.usigs().uiNanos(replica.id());
-        long nanos = usual == 0 ? 0 : random.between(usual / 2, usual * 3 / 2);
-        long untilCounted = nanos == 0 ? 0 : random.between(0, nanos);
-        after(
-                untilCounted,
-                () -> process.disk().succeeds(() -> {
-                    UniqueIdentifier ui = process.lifecycle().certify(wanted);
-                    after(nanos - untilCounted, () -> answer(ui, nanos));
-                }));
-    }
-
-    private void answer(UniqueIdentifier ui, long nanos) {
-        long due = world.now();
-        world.usigs()
-                .answer(
-                        replica.id(),
-                        () -> ifAlive(
-                                () -> handle(new Event.Certified(ui, Duration.ofNanos(nanos + world.now() - due)))));
     }
 
     private void after(long nanos, Runnable step) {
         if (nanos == 0) {
             step.run();
         } else {
-            world.scheduler().after(nanos, () -> ifAlive(step));
+            world.scheduler().after(nanos, () -> replica.inEpoch(this, step));
         }
     }
 
-    private void startTimer(Effect.StartTimer start) {
-        cancel(start.timer());
-        if (start.timer().kind() == TimerId.Kind.VIEW) {
+    private void take(Verified<? extends Message> valid, Inbox inbox) {
+        outbox.received(valid).forEach(inbox::add);
+        process.wake();
+    }
+
+    /** The channel to a machine stands again, or has broken. Only those to the replicas of this epoch matter. */
+    void onChannel(Peer machine, boolean stands) {
+        if (places.memberAt(machine).orElse(null) instanceof Peer.OfReplica peer) {
+            boolean unused = stands ? lost.remove(machine) : lost.add(machine);
+            post(stands ? new Event.PeerConnected(peer.id()) : new Event.PeerDisconnected(peer.id()));
+        }
+    }
+
+    void post(Event event) {
+        rounds.post(event);
+    }
+
+    /** The channel to one machine, which is {@code peer} in this epoch. */
+    private final class Link implements Inbox.Channel {
+        private final Peer machine;
+        private final Peer peer;
+
+        private Link(Peer machine, Peer peer) {
+            this.machine = machine;
+            this.peer = peer;
+        }
+
+        @Override
+        public Peer peer() {
+            return peer;
+        }
+
+        @Override
+        public void answer(Bytes frame) {
+            world.network().send(new Packet(replica.peer(), frame), machine);
+        }
+    }
+
+    // --- what the protocol does
+
+    List<Effect> handle(ReplicaProtocol protocol, Event event) {
+        if (event instanceof Event.Recovered first) {
+            replica.entered(first);
+        } else if (event instanceof Event.TimerFired fired) {
+            world.journal().add(new SimEvent.TimerFired(world.now(), id(), fired.timer()));
+        }
+        List<Effect> wanted;
+        try {
+            wanted = protocol.handle(event);
+        } catch (RuntimeException e) {
+            world.violated(Invariant.SURVIVES_INPUT.violated(id() + " throws " + e + " when it handles " + event));
+            replica.stop("it threw " + e);
+            return List.of();
+        }
+        watch.ifPresent(it -> it.handled(event, wanted));
+        return wanted;
+    }
+
+    /** The driver is about to carry out an effect. */
+    void applied(Effect effect) {
+        watch.ifPresent(it -> it.applied(effect));
+        if (effect instanceof Effect.InstallState install
+                && install.image().chunks().size() >= MANY_PARTS) {
+            world.situations().reached(Situation.LARGE_STATE_FETCHED);
+        } else if (effect instanceof Effect.StartTimer start && start.timer().kind() == TimerId.Kind.VIEW) {
             replica.waitsForView(start.delay());
+        } else if (effect instanceof Effect.Persist record) {
+            records.add(record);
+        } else if (effect instanceof Effect.Discard discard) {
+            records.discard(discard);
+            replica.discarded(records.size());
         }
-        long delay = (long) (start.delay().toNanos() * replica.clockRate());
-        timers.put(
-                start.timer(),
-                world.scheduler()
-                        .after(
-                                delay,
-                                () -> ifAlive(() -> {
-                                    timers.remove(start.timer());
-                                    world.journal().add(new SimEvent.TimerFired(world.now(), id(), start.timer()));
-                                    handle(new Event.TimerFired(start.timer()));
-                                })));
     }
 
-    private void cancel(TimerId timer) {
-        Scheduler.Cancellable running = timers.remove(timer);
-        if (running != null) {
-            running.cancel();
-        }
+    @Override
+    public void send(ReplicaId to, Verified<? extends Message> message) {
+        outbox.send(message, List.of(places.of(to)));
+    }
+
+    @Override
+    public void broadcast(Verified<? extends Message> message) {
+        outbox.send(message, others);
+    }
+
+    @Override
+    public void sendToClient(ClientId to, long session, Verified<? extends Message> message) {
+        outbox.send(message, List.of(new Peer.OfClient(to)));
+    }
+
+    @Override
+    public void sendToClients(Verified<? extends Message> message) {
+        config.clients().forEach(client -> outbox.send(message, List.of(new Peer.OfClient(client.id()))));
+    }
+
+    @Override
+    public void end() {
+        world.note("epoch ends", replica.id(), "ends its epoch");
+    }
+
+    @Override
+    public Figures figures() {
+        return new Figures(config.replicas().stream()
+                .map(ClusterConfig.ReplicaInfo::id)
+                .filter(peer -> !peer.equals(id()) && !lost.contains(places.of(peer)))
+                .toList());
     }
 
     /** The machines of the other replicas. */
@@ -299,7 +239,7 @@ final class EpochRun {
     }
 
     /** In the configuration that it is in. */
-    private ReplicaId id() {
+    ReplicaId id() {
         return core.id();
     }
 
@@ -326,7 +266,7 @@ final class EpochRun {
 
         @Override
         public boolean isDurable() {
-            return process.disk().isDurable();
+            return replica.disk().isLastSynced("log-");
         }
 
         @Override

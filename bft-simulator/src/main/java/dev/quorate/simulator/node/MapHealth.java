@@ -6,7 +6,6 @@ import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.situation.Situation;
 import java.util.ArrayList;
@@ -92,6 +91,11 @@ public final class MapHealth {
         return engine.isOpen() ? engine.keys() : List.of();
     }
 
+    /** Whether the running service has a map. */
+    boolean exists() {
+        return engine.isOpen();
+    }
+
     long writes() {
         return engine.writes();
     }
@@ -101,11 +105,6 @@ public final class MapHealth {
         if (writes() > writesBefore) {
             reach(Situation.MAP_SPILLED);
         }
-    }
-
-    /** The engine has the map of a checkpoint, and the store does not have its state yet. */
-    void onStored(SequenceNumber at) {
-        replica.show(new Observation.MapStored(world.now(), replica.id(), at));
     }
 
     /** The store is about to get a state. */

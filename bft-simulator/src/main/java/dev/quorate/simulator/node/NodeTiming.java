@@ -1,14 +1,23 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.driver.Host;
+
 /**
  * How long a replica's own work takes, in nanoseconds of virtual time. Each is drawn evenly from 0 to the maximum.
  *
  * @param maxSyncNanos until a record is on disk
  * @param maxExecutionNanos until the service has executed a batch
  * @param maxSnapshotNanos until a snapshot is written, while the service goes on
- * @param maxDrainNanos until the replica's thread has handled all that came in at about the same time
+ * @param maxDrainNanos until a round takes the events that have come
+ * @param longestRound how many events a round takes at most: see {@link dev.quorate.core.driver.Host#longestRound}
  */
-public record NodeTiming(long maxSyncNanos, long maxExecutionNanos, long maxSnapshotNanos, long maxDrainNanos) {
+public record NodeTiming(
+        long maxSyncNanos, long maxExecutionNanos, long maxSnapshotNanos, long maxDrainNanos, int longestRound) {
+    /** With rounds as long as in production. */
+    public NodeTiming(long maxSyncNanos, long maxExecutionNanos, long maxSnapshotNanos, long maxDrainNanos) {
+        this(maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, Host.LONGEST_ROUND);
+    }
+
     public static NodeTiming usual() {
         return new NodeTiming(500_000, 200_000, 2_000_000, 50_000);
     }

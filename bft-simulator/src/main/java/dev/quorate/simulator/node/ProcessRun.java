@@ -1,102 +1,194 @@
 package dev.quorate.simulator.node;
 
-import dev.quorate.core.ConfigException;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.driver.Host;
+import dev.quorate.core.driver.Job;
+import dev.quorate.core.driver.Network;
+import dev.quorate.core.driver.ReplicaDriver;
+import dev.quorate.core.driver.Rounds;
+import dev.quorate.core.driver.ServiceSteps;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.disk.PowerFailure;
+import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
-import java.io.IOException;
+import dev.quorate.simulator.kernel.Scheduler;
+import java.nio.ByteBuffer;
 
-/**
- * A replica's process from its start to its crash: production's {@link ReplicaLifecycle}, with a service thread and a disk in
- * virtual time. It runs one {@link EpochRun} after the other.
- */
-final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
+/** A replica's process from its start to its crash: hosts production's {@link ReplicaDriver} on virtual time. */
+final class ProcessRun implements Host {
     private static final long CHECKPOINT_TIMEOUT_NANOS = 200_000_000;
 
     private final World world;
     private final SimReplica replica;
     private final ReplicaLifecycle lifecycle;
-    private final DiskTime disk;
-    private final VirtualService service;
+    private final VirtualLanes lanes;
+    private final ReplicaDriver driver;
     private final Randomness random;
-
     private EpochRun epoch;
     private boolean alive = true;
     private boolean closing;
+
+    /** The next round, and its time; {@link Long#MAX_VALUE} if none is planned. */
+    private Scheduler.Cancellable nextRound = () -> {};
+
+    private long nextRoundNanos = Long.MAX_VALUE;
+    private boolean isInRound;
 
     ProcessRun(World world, SimReplica replica, ReplicaLifecycle lifecycle, Randomness random) {
         this.world = world;
         this.replica = replica;
         this.lifecycle = lifecycle;
         this.random = random;
-        disk = new DiskTime(replica.disk(), world.scheduler(), this::ifAlive, this);
-        service = new VirtualService(
-                world.scheduler(),
-                random,
-                world.timing(),
-                lifecycle.current().core().service(),
-                this::ifAlive,
-                this);
+        lanes = new VirtualLanes(world, replica, this, random);
+        ReplicaObserver observer = new ReplicaObserver() {
+            @Override
+            public void applied(ReplicaId self, Effect effect) {
+                epoch.applied(effect);
+            }
+        };
+        driver = new ReplicaDriver(
+                lifecycle,
+                this,
+                observer,
+                new ServiceSteps(lifecycle.current().core().service(), this::keep, this));
     }
 
     EpochRun epoch() {
         return epoch;
     }
 
-    ReplicaLifecycle lifecycle() {
-        return lifecycle;
+    VirtualLanes lanes() {
+        return lanes;
     }
 
-    DiskTime disk() {
-        return disk;
+    ReplicaDriver driver() {
+        return driver;
     }
 
-    VirtualService service() {
-        return service;
+    void start() {
+        Host.Step connect = () -> {
+            driver.connect();
+            return () -> drive(driver::begin);
+        };
+        lanes.run(Job.ENTER_EPOCH, connect);
     }
 
-    /** Starts the protocol of the epoch that the lifecycle has entered. */
-    void beginEpoch() {
-        Event.Recovered first = lifecycle.takeFirstEvent();
-        replica.entered(lifecycle.membership().config(), first);
+    private void keep(SequenceNumber at, StateImage image) throws StoreException {
+        replica.map().onKeep(at, image);
+        lifecycle.keep(at, image);
+        replica.show(new Observation.StateKept(world.now(), replica.id(), at));
+    }
+
+    // --- rounds
+
+    /** Runs a round now, with the work and the timers that are due. */
+    void runRound() {
+        nextRound.cancel();
+        nextRoundNanos = Long.MAX_VALUE;
+        drive(driver::runRound);
+    }
+
+    private void drive(Runnable round) {
+        isInRound = true;
+        round.run();
+        isInRound = false;
+        wake();
+    }
+
+    /** Work gathers for a while before a round takes it, as while a thread wakes up. */
+    @Override
+    public void wake() {
+        if (!alive || isInRound) {
+            return;
+        }
+        long longestGathering = world.timing().maxDrainNanos();
+        if (!driver.hasWork()) {
+            planRound(replica.clock().when(driver.nextDueNanos()));
+        } else if (nextRoundNanos > world.now() + longestGathering) {
+            planRound(world.now() + random.between(0, longestGathering));
+        }
+    }
+
+    private void planRound(long atNanos) {
+        if (atNanos < nextRoundNanos) {
+            nextRound.cancel();
+            nextRoundNanos = atNanos;
+            nextRound = world.scheduler().at(atNanos, () -> ifAlive(this::runRound));
+        }
+    }
+
+    // --- the rest of a host
+
+    @Override
+    public long nanoTime() {
+        return replica.clock().nanoTime();
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return replica.clock().wallClockMillis();
+    }
+
+    @Override
+    public Bytes secret() {
+        Randomness stream = world.seed().stream("replica secret", replica.id().value());
+        ByteBuffer secret = ByteBuffer.allocate(2 * Long.BYTES);
+        return Bytes.wrap(secret.putLong(stream.nextLong()).putLong(world.now()).array());
+    }
+
+    @Override
+    public int longestRound() {
+        return world.timing().longestRound();
+    }
+
+    @Override
+    public void run(Job job, Step step) {
+        lanes.run(job, step);
+    }
+
+    @Override
+    public Network enter(Rounds rounds) {
+        boolean isLater = epoch != null;
+        world.usigs().entered(replica.id(), rounds.epoch().membership().config());
         replica.disk().faults().takeBusyNanos();
-        service.dropWaiting();
-        epoch = new EpochRun(world, replica, this, random);
-        epoch.start(first);
-    }
-
-    void nextEpoch(Effect.EndEpoch end) {
-        world.note("epoch ends", replica.id(), "ends its epoch");
-        epoch.end();
-        try {
-            if (!disk.succeeds(() -> lifecycle.nextEpoch(end))) {
-                return;
-            }
-        } catch (ConfigException e) {
-            replica.halt("it cannot enter the next epoch: " + e.getMessage());
-            return;
-        }
-        if (lifecycle.membership().removed()) {
-            replica.removed();
-            return;
-        }
-        beginEpoch();
-        if (alive) {
+        epoch = new EpochRun(world, replica, this, rounds);
+        if (isLater) {
             epoch.others().forEach(other -> world.network().reconnect(replica.peer(), other));
         }
+        return epoch;
     }
+
+    @Override
+    public void report(Notice notice) {
+        world.journal().add(new SimEvent.Noticed(world.now(), epoch.id(), notice));
+        replica.noticed(notice);
+    }
+
+    @Override
+    public void halted(String reason) {
+        ifAliveNow(() -> replica.stop(reason));
+    }
+
+    @Override
+    public void removed() {
+        replica.removed();
+    }
+
+    // --- its end
 
     /** The replica is asked to stop. As in production, it first tries to reach a checkpoint. */
     void beginClose() {
         closing = true;
-        ifAlive(() -> epoch.handle(new Event.Stopping()));
+        ifAlive(() -> epoch.post(new Event.Stopping()));
         closeAfter(CHECKPOINT_TIMEOUT_NANOS);
     }
 
@@ -110,71 +202,34 @@ final class ProcessRun implements DiskTime.Owner, VirtualService.Owner {
 
     /** Closes the store and the USIG, and ends the process. */
     void close() {
-        if (alive && disk.succeeds(lifecycle::close)) {
-            replica.closed();
-        }
+        useDisk(lifecycle::close);
+        ifAliveNow(replica::closed);
+    }
+
+    /** Does something to the disk, which may end the process. */
+    void useDisk(EffectQueue.StoreAction action) {
+        Host.Step step = () -> {
+            action.run();
+            return () -> {};
+        };
+        lanes.perform(Job.WRITE_LOG, step, Runnable::run);
     }
 
     /** The process ends without closing anything. */
     void kill() {
         alive = false;
-        epoch.end();
+        driver.end();
     }
 
     /** Runs something unless the process has ended by then; a paused replica does it when it resumes. */
-    private void ifAlive(Runnable step) {
+    void ifAlive(Runnable step) {
+        ifAliveNow(() -> replica.whenRunning(step));
+    }
+
+    /** The same for the rest of a step, which a pause does not interrupt. */
+    void ifAliveNow(Runnable step) {
         if (alive) {
-            replica.whenRunning(step);
-        }
-    }
-
-    @Override
-    public void keep(SequenceNumber at, StateImage image, Runnable then) {
-        replica.map().onKeep(at, image);
-        disk.await(() -> lifecycle.keep(at, image), () -> {
-            replica.show(new Observation.StateKept(world.now(), replica.id(), at));
-            then.run();
-        });
-    }
-
-    @Override
-    public boolean survives(EffectQueue.StoreAction action) {
-        try {
-            action.run();
-        } catch (PowerFailure e) {
-            ended(e.getMessage());
-        } catch (StoreException e) {
-            failed(e);
-        } catch (IOException | Error e) {
-            // As in production: whether others get it, too, is unknown.
-            replica.halt("the service cannot go on: " + e);
-        }
-        return alive;
-    }
-
-    @Override
-    public void afterDisk(Runnable then) {
-        disk.await(() -> {}, then);
-    }
-
-    @Override
-    public MapHealth map() {
-        return replica.map();
-    }
-
-    @Override
-    public void ended(String during) {
-        replica.crash(during);
-    }
-
-    @Override
-    public void failed(IOException cause) {
-        if (!alive) {
-            return; // The early results of a batch have ended the process, and the rest has found its files closed.
-        } else if (cause instanceof StoreException) {
-            replica.stop("its store failed: " + cause.getMessage());
-        } else {
-            replica.halt("its USIG failed: " + cause.getMessage());
+            step.run();
         }
     }
 }

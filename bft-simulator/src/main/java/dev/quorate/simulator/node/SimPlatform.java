@@ -60,8 +60,14 @@ record SimPlatform(World world, SimReplica replica) implements Platform, Replica
     @Override
     public ReplicaCore core(
             ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
-        return world.cores()
+        ReplicaCore core = world.cores()
                 .replica(config, identity, service, usig.orElse(new ReplicaUsig(Optional.empty(), UiVerifier.NONE)));
+        return new ReplicaCore(
+                core.id(),
+                core.validator(),
+                new WatchedProtocol(core.protocol(), replica),
+                core.service(),
+                core.sealer());
     }
 
     @Override

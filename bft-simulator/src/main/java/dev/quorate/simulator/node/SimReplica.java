@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Event;
@@ -17,7 +18,6 @@ import dev.quorate.core.storage.StoreCheck;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.disk.PowerFailure;
@@ -28,7 +28,6 @@ import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,7 +66,7 @@ public final class SimReplica implements SimNetwork.Node {
     private final Randomness damage;
     private final ServiceHealth health;
     private final MapHealth map;
-    private long wallClockOffsetMillis;
+    private final MachineClock clock;
     private final Deque<Runnable> backlog = new ArrayDeque<>();
 
     /** Null while it is down. */
@@ -85,7 +84,6 @@ public final class SimReplica implements SimNetwork.Node {
     /** How often it was paused or resumed: whether it still works on what had piled up. */
     private long pauses;
 
-    private double clockRate = 1;
     private int recordsAtDiscard;
     private int inheritedRecords;
     private Duration viewTimeout = Duration.ZERO;
@@ -107,7 +105,8 @@ public final class SimReplica implements SimNetwork.Node {
         this.random = world.seed().stream("replica", number);
         int skew = world.members().config().limits().get(Limit.MAX_CLOCK_SKEW);
         int maxOffset = Math.min(MAX_WALL_CLOCK_OFFSET_MILLIS, skew * 3 / 10);
-        this.wallClockOffsetMillis = world.seed().stream("wall clock", number).between(-maxOffset, maxOffset);
+        this.clock = new MachineClock(
+                world.scheduler(), world.seed().stream("wall clock", number).between(-maxOffset, maxOffset));
         this.damage = world.seed().stream("disk: damage", number);
         this.disk = new SimulatedDisk(world.seed().stream("disk", number).nextLong());
         disk.faults().setMaxSyncNanos(world.timing().maxSyncNanos());
@@ -172,6 +171,11 @@ public final class SimReplica implements SimNetwork.Node {
         return epoch().map(EpochRun::status);
     }
 
+    /** What it would tell an operator, with its health; empty while it is down. */
+    public Optional<ReplicaStatus> reportedStatus() {
+        return Optional.ofNullable(process).map(running -> running.driver().recentStatus());
+    }
+
     /** How many records its store holds. Those from before a restart or an epoch count as at the last discard. */
     public int storedRecords() {
         return Math.max(recordsAtDiscard, epoch().map(EpochRun::storedRecords).orElse(0));
@@ -195,23 +199,19 @@ public final class SimReplica implements SimNetwork.Node {
         recordsAtDiscard = recordsLeft;
     }
 
-    /** What its machine's clock shows, in milliseconds since 1970. */
-    long wallClockMillis() {
-        return WALL_CLOCK_AT_START + world.now() / 1_000_000 + wallClockOffsetMillis;
+    MachineClock clock() {
+        return clock;
     }
 
     /** Its machine's clock jumps: from now on it is off by {@code offset}. */
     public void setWallClockOffset(Duration offset) {
-        wallClockOffsetMillis = offset.toMillis();
-    }
-
-    double clockRate() {
-        return clockRate;
+        clock.setWallClockOffset(offset);
     }
 
     /** How long its timers take, measured by a right clock: 1 for one that is right, 2 for one that is slow. */
     public void setClockRate(double rate) {
-        clockRate = rate;
+        clock.setRate(rate);
+        Optional.ofNullable(process).ifPresent(ProcessRun::wake);
     }
 
     // --- what happens to it
@@ -256,7 +256,7 @@ public final class SimReplica implements SimNetwork.Node {
                 return;
             }
         }
-        process.beginEpoch();
+        process.start();
     }
 
     /** Only a disk that fails or was damaged may keep a correct replica from starting. */
@@ -271,8 +271,7 @@ public final class SimReplica implements SimNetwork.Node {
     }
 
     /** Its process begins an epoch, after a start or after the epoch before. */
-    void entered(ClusterConfig config, Event.Recovered first) {
-        world.usigs().entered(id, config);
+    void entered(Event.Recovered first) {
         inheritedRecords = first.records().size();
         if (first.amnesic() && world.usigs().of(id).durability() == UsigDurability.VOLATILE) {
             world.note(Situation.COUNTER_LOST, id, "has lost the counter of its USIG");
@@ -300,13 +299,6 @@ public final class SimReplica implements SimNetwork.Node {
         if (watched) {
             health.show(observation);
         }
-    }
-
-    /** What nobody else knows of this run of its protocol. */
-    Bytes secret() {
-        Randomness stream = world.seed().stream("replica secret", id.value());
-        ByteBuffer secret = ByteBuffer.allocate(2 * Long.BYTES);
-        return Bytes.wrap(secret.putLong(stream.nextLong()).putLong(world.now()).array());
     }
 
     /** Stops it in an orderly way, which takes a while. A restart cuts that short. */
@@ -407,7 +399,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** Does something to the disk of the running process, which may end by that. */
     void useDisk(EffectQueue.StoreAction action) {
-        process.disk().succeeds(action);
+        process.useDisk(action);
     }
 
     /** It has ended in the middle of what it did to its disk. */
@@ -491,6 +483,9 @@ public final class SimReplica implements SimNetwork.Node {
                 return;
             }
             backlog.remove().run();
+            if (nanosForEach > 0 && process != null && !paused) {
+                process.runRound(); // The round that it has asked for would wait behind the whole backlog.
+            }
             if (nanosForEach > 0 && !backlog.isEmpty()) {
                 paused = true;
                 world.scheduler().after(nanosForEach, () -> workOff(resumption, nanosForEach));
@@ -503,7 +498,7 @@ public final class SimReplica implements SimNetwork.Node {
     public void hangService() {
         if (process != null) {
             world.note("service hangs", id, "has a service that hangs");
-            process.service().hang();
+            process.lanes().hang();
         }
     }
 
@@ -511,7 +506,7 @@ public final class SimReplica implements SimNetwork.Node {
     public void resumeService() {
         if (process != null) {
             world.note("service goes on", id, "has a service that goes on");
-            process.service().goOn();
+            process.lanes().goOn();
         }
     }
 
@@ -561,32 +556,24 @@ public final class SimReplica implements SimNetwork.Node {
 
     @Override
     public void reconnected(Peer other) {
-        member(other).ifPresent(replica -> handleLater(new Event.PeerConnected(replica)));
+        inThisEpoch(epoch -> epoch.onChannel(other, true));
     }
 
     @Override
     public void disconnected(Peer other) {
-        member(other).ifPresent(replica -> handleLater(new Event.PeerDisconnected(replica)));
+        inThisEpoch(epoch -> epoch.onChannel(other, false));
     }
 
-    /** Which replica a machine is for this one; empty if it is down, or for a client. */
-    private Optional<ReplicaId> member(Peer other) {
-        return epoch().flatMap(current -> current.places().memberAt(other))
-                .filter(Peer.OfReplica.class::isInstance)
-                .map(replica -> ((Peer.OfReplica) replica).id());
-    }
-
-    private void handleLater(Event event) {
-        inThisEpoch(epoch -> epoch.handle(event));
-    }
-
-    /** Now, or when it resumes; but not if its process or its epoch has ended by then. */
     private void inThisEpoch(Consumer<EpochRun> step) {
-        epoch().ifPresent(current ->
-                whenRunning(() -> epoch().filter(current::equals).ifPresent(step)));
+        epoch().ifPresent(current -> inEpoch(current, () -> step.accept(current)));
     }
 
-    private Optional<EpochRun> epoch() {
+    /** Now, or when it resumes; but not if its process or that epoch has ended by then. */
+    void inEpoch(EpochRun current, Runnable step) {
+        whenRunning(() -> epoch().filter(current::equals).ifPresent(same -> step.run()));
+    }
+
+    Optional<EpochRun> epoch() {
         return Optional.ofNullable(process).map(ProcessRun::epoch);
     }
 }

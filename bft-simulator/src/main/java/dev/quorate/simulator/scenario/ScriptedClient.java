@@ -4,21 +4,18 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
-import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.node.client.ClientDriver;
+import dev.quorate.simulator.node.client.SessionRun;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Optional;
@@ -29,7 +26,7 @@ import java.util.TreeMap;
 public final class ScriptedClient implements SimNetwork.Node {
     private final World world;
     private final ClientId id;
-    private final ClientDriver driver;
+    private final SessionRun driver;
     private final boolean correct;
     private final SortedMap<Long, String> results = new TreeMap<>();
     private long lastTicket;
@@ -38,7 +35,7 @@ public final class ScriptedClient implements SimNetwork.Node {
         this.world = world;
         this.id = id;
         this.correct = correct;
-        this.driver = new ClientDriver(world, id, 1, this::ended);
+        this.driver = new SessionRun(world, id, 1, this::ended);
     }
 
     /** Asks for an operation as a correct client does; returns the number of its request. */
@@ -112,14 +109,7 @@ public final class ScriptedClient implements SimNetwork.Node {
 
     @Override
     public void receive(Packet packet, long sentAtNanos) {
-        if (driver.validate(packet) instanceof Validation.Accepted accepted) {
-            Verified<? extends Message> received = accepted.message();
-            if (received.message() instanceof Reply) {
-                driver.receive(received.as(Reply.class));
-            } else if (received.message() instanceof Handover) {
-                driver.follow(received.as(Handover.class));
-            }
-        }
+        driver.receive(packet);
     }
 
     @Override

@@ -2,16 +2,14 @@ package dev.quorate.simulator.steady;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ProofQuery;
-import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.core.wire.Validation;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.node.client.ClientDriver;
+import dev.quorate.simulator.node.client.SessionRun;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -24,7 +22,7 @@ final class Caller implements SimNetwork.Node {
     private final Workload workload;
     private final Wires wires;
     private final Randomness random;
-    private final ClientDriver driver;
+    private final SessionRun driver;
     private final Bytes operation;
 
     /** When the calls that are under way began, by ticket. */
@@ -40,7 +38,7 @@ final class Caller implements SimNetwork.Node {
         this.workload = workload;
         this.wires = wires;
         this.random = world.seed().stream("caller", id.value());
-        this.driver = new ClientDriver(world, id, 1, this::ended);
+        this.driver = new SessionRun(world, id, 1, this::ended);
         this.operation = Bytes.wrap(new byte[workload.requestBytes()]);
     }
 
@@ -89,18 +87,16 @@ final class Caller implements SimNetwork.Node {
 
     @Override
     public void receive(Packet packet, long sentAtNanos) {
-        if (driver.validate(packet) instanceof Validation.Accepted accepted) {
-            driver.take(accepted.message());
-        }
+        driver.receive(packet);
     }
 
     @Override
     public void reconnected(Peer peer) {
-        driver.tell(peer, ClientEvent.Connected::new);
+        driver.connected(peer);
     }
 
     @Override
     public void disconnected(Peer peer) {
-        driver.tell(peer, ClientEvent.Disconnected::new);
+        driver.disconnected(peer);
     }
 }

@@ -25,7 +25,7 @@ import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.node.client.ClientDriver;
+import dev.quorate.simulator.node.client.SessionRun;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ final class FaultyClient implements SimNetwork.Node {
     private final Randomness random;
 
     /** Only follows the epochs, and has the keys. */
-    private final ClientDriver driver;
+    private final SessionRun driver;
 
     private Consumer<Reply> onReply = reply -> {};
     private long session = 1;
@@ -64,7 +64,7 @@ final class FaultyClient implements SimNetwork.Node {
         this.world = world;
         this.id = id;
         this.random = world.seed().stream("faulty client");
-        this.driver = new ClientDriver(world, id, session, (ticket, result) -> {});
+        this.driver = new SessionRun(world, id, session, (ticket, result) -> {});
     }
 
     /** Its requests have a right signature, and a right tag for the first primary alone. */

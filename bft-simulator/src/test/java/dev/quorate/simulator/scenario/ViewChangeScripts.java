@@ -57,7 +57,8 @@ public final class ViewChangeScripts {
         scenario.runFor(Duration.ofMinutes(10));
         outage.open();
 
-        scenario.runUntil(() -> scenario.executed(3).size() == 1, Duration.ofMinutes(5));
+        scenario.runUntil(
+                () -> !scenario.executed(3).isEmpty() && !scenario.executed(1).isEmpty(), Duration.ofMinutes(5));
         assertThat(scenario.executed(3)).containsExactly(request.message().id());
         assertThat(scenario.executed(1)).isEqualTo(scenario.executed(3));
     }

@@ -2,6 +2,7 @@ package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -48,6 +50,21 @@ public final class Rejections {
     /** The owner has another id in a new epoch. */
     public void rename(String name) {
         owner = name;
+    }
+
+    /** Runs the validation of a peer's frame, and counts a rejection. Whatever a peer manages to provoke, its receiver goes on. */
+    public Validation validate(Supplier<Validation> validator, Peer from) {
+        Validation validation;
+        try {
+            validation = validator.get();
+        } catch (Throwable e) {
+            log(LOG.atError().setCause(e), from, "drops a message of {}, whose validation failed unexpectedly", from);
+            validation = new Validation.Rejected(RejectionReason.MALFORMED, "validation failed");
+        }
+        if (validation instanceof Validation.Rejected refusal) {
+            rejected(refusal.reason(), from, refusal.detail());
+        }
+        return validation;
     }
 
     /**

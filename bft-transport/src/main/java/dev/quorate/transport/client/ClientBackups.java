@@ -29,14 +29,14 @@ import java.util.function.Predicate;
 final class ClientBackups implements BackupChannel {
     private final ClientId client;
     private final long session;
-    private final ClientDriver driver;
+    private final NettySession driver;
     private final Predicate<Runnable> onLoop;
 
     /** Guarded by {@link BackupAnswers#open}. */
     private long lastNumber;
 
     /** @param onLoop has the event loop run a task, and returns false if the client is closed */
-    ClientBackups(ClientId client, long session, ClientDriver driver, Predicate<Runnable> onLoop) {
+    ClientBackups(ClientId client, long session, NettySession driver, Predicate<Runnable> onLoop) {
         this.client = client;
         this.session = session;
         this.driver = driver;

@@ -61,7 +61,7 @@ public final class ClientRuntime implements BftClient {
 
     private final ClientThreads threads;
     private final EventLoop loop;
-    private final ClientDriver driver;
+    private final NettySession driver;
     private final ClientBackups backups;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -77,7 +77,7 @@ public final class ClientRuntime implements BftClient {
         Traffic traffic = new Traffic();
         this.threads = threads;
         this.loop = threads.next();
-        this.driver = new ClientDriver(loop, core, rejections);
+        this.driver = new NettySession(loop, core, rejections);
         this.backups = new ClientBackups(core.id(), session, driver, this::run);
         ClientKey key = new ClientKey(core.id(), config, identity, nextIdentities);
         driver.start(config, new ClientSides() {

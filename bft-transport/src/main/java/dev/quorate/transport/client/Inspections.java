@@ -15,13 +15,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** One client's status queries to individual replicas. Everything happens on one event loop. */
 final class Inspections {
     private static final long TIMEOUT_MILLIS = 2000;
 
     private final EventLoop loop;
-    private ClientCore core;
+    private final Supplier<ClientCore> core;
     private final Map<ReplicaId, Connection> connections = new HashMap<>();
     /** Open queries by nonce. A query waits until its replica is connected. */
     private final Map<Long, Open> open = new TreeMap<>();
@@ -30,14 +31,13 @@ final class Inspections {
 
     private record Open(ReplicaId replica, CompletableFuture<ReplicaStatus> answer, Future<?> timeout) {}
 
-    Inspections(EventLoop loop, ClientCore core) {
+    Inspections(EventLoop loop, Supplier<ClientCore> core) {
         this.loop = loop;
         this.core = core;
     }
 
     /** In a new epoch, the ids may name other replicas. Open queries are resent once they connect. */
-    void follow(ClientCore next) {
-        core = next;
+    void leaveEpoch() {
         connections.clear();
     }
 
@@ -63,7 +63,10 @@ final class Inspections {
 
     /** Signed for the epoch that this client is in now. */
     private Bytes question(long nonce) {
-        return core.sealer().seal(new Inspect(core.id(), nonce, true)).frame();
+        return core.get()
+                .sealer()
+                .seal(new Inspect(core.get().id(), nonce, true))
+                .frame();
     }
 
     void answered(Inspection inspection) {

@@ -6,57 +6,74 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
-import dev.quorate.core.SupportedVersions;
+import dev.quorate.core.driver.Host;
+import dev.quorate.core.driver.Job;
+import dev.quorate.core.driver.Network;
+import dev.quorate.core.driver.ReplicaDriver;
+import dev.quorate.core.driver.Rounds;
 import dev.quorate.core.runtime.ControlledReplica;
+import dev.quorate.core.runtime.Membership;
 import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.UsigMeter;
-import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.StoreException;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import dev.quorate.transport.metrics.UsigMetrics;
 import dev.quorate.transport.report.ReplicaReports;
+import dev.quorate.transport.thread.Waiter;
 import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica in production: the threads and channels around a {@link ReplicaLifecycle}. They live as long as the replica, and so
- * do its reports. The replica thread runs one {@link EpochRuntime} after the other. Thread-safe.
+ * A replica in production: the threads and channels that host a {@link ReplicaDriver}. They live as long as the replica, and so do its
+ * reports. Thread-safe.
  */
 public final class NettyReplica implements ControlledReplica {
     private static final Logger LOG = LoggerFactory.getLogger(NettyReplica.class);
     private static final long STOP_TIMEOUT_MILLIS = 5000;
     private static final long CHECKPOINT_TIMEOUT_MILLIS = 10_000;
     private static final long LONGEST_FOR_UIS_MILLIS = 60_000;
+    private static final long STATUS_TIMEOUT_MILLIS = 1000;
+    /** How long a replica that stops waits for a checkpoint without a quorum: the last votes may be in its queues. */
+    private static final long WITHOUT_QUORUM_MILLIS = 200;
+
     private static final Duration HEALTH_LOG_PERIOD = Duration.ofSeconds(1);
+
+    /** @param mayStop opens when the protocol is ready to stop, or has ended */
+    private record InEpoch(Rounds rounds, ReplicaNetwork network, CountDownLatch mayStop) {}
 
     private final ReplicaLifecycle lifecycle;
     private final Function<ClusterConfig, TransportLimits> limits;
     private final ReplicaReports reports;
     private final ReplicaChannels channels;
     private final WorkerPool workers;
-    private final ServiceThread service;
-    private final UsigThread usig;
-    private final HealthWatch health;
+    private final Lanes lanes;
+    private final Waiter waiter = new Waiter();
+    private final ResultFlow results = new ResultFlow();
+    private final ReplicaDriver driver;
+    private final ReplicaLoop loop;
     private final Thread thread;
 
-    private volatile EpochRuntime epoch;
-    private volatile boolean stopping;
-    private volatile boolean running = true;
+    private volatile InEpoch epoch;
     private volatile boolean removed;
     private volatile boolean isDismissed;
     private volatile boolean leftReplay;
@@ -77,15 +94,9 @@ public final class NettyReplica implements ControlledReplica {
                 () -> lifecycle.current().core().protocol().status().primary());
         channels = new ReplicaChannels(name);
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors());
-        service = new ServiceThread(
-                name + "-service", core.service(), lifecycle::keep, cause -> fail("the service cannot go on", cause));
-        usig = new UsigThread(name + "-usig", lifecycle, this::onUsigFailed);
-        health = new HealthWatch(
-                lifecycle.current().membership().config(),
-                SupportedVersions.of(setup.service()),
-                this::isRunning,
-                service::busyNanos,
-                usig::overdueNanos);
+        lanes = new Lanes(name, this::onFailed);
+        driver = new ReplicaDriver(lifecycle, new Machine(), reports.observer());
+        loop = new ReplicaLoop(driver, waiter);
         thread = new Thread(this::run, name);
         thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
     }
@@ -95,70 +106,123 @@ public final class NettyReplica implements ControlledReplica {
             ReplicaSetup setup, Platform platform, Function<ClusterConfig, TransportLimits> limits) throws IOException {
         NettyReplica replica = new NettyReplica(setup, ReplicaLifecycle.open(setup, platform), limits);
         try {
-            replica.beginEpoch();
+            replica.driver.connect();
         } catch (IOException | RuntimeException e) {
             replica.release();
             throw e;
         }
-        replica.channels.every(HEALTH_LOG_PERIOD, () -> replica.health.logChange(replica.id()));
+        replica.channels.every(HEALTH_LOG_PERIOD, () -> replica.driver.health().logChange(replica.id()));
         replica.reports.start();
-        replica.service.start();
+        replica.lanes.start();
         replica.thread.start();
         return replica;
     }
 
-    private void beginEpoch() throws IOException {
-        ClusterConfig config = lifecycle.current().membership().config();
-        health.judge().enter(config);
-        epoch = new EpochRuntime(
-                lifecycle,
-                limits.apply(config),
-                channels,
-                workers,
-                service,
-                usig,
-                reports,
-                health,
-                this::fail,
-                this::dismiss);
-        if (stopping) {
-            epoch.stop(); // Whoever stopped the replica meanwhile has seen the epoch before.
+    /** What the driver runs on. */
+    private final class Machine implements Host {
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
         }
-        epoch.connect();
+
+        @Override
+        public long wallClockMillis() {
+            return System.currentTimeMillis();
+        }
+
+        @Override
+        public Bytes secret() {
+            byte[] secret = new byte[32];
+            new SecureRandom().nextBytes(secret);
+            return Bytes.wrap(secret);
+        }
+
+        @Override
+        public void wake() {
+            waiter.signal();
+        }
+
+        @Override
+        public void run(Job job, Step step) {
+            if (job == Job.CERTIFY && !epoch.network().usigMayBlock()) {
+                lanes.runHere(job, step); // Waking a thread would cost more than the UI.
+            } else {
+                lanes.run(job, step);
+            }
+        }
+
+        @Override
+        public Runnable admit(Event result) {
+            return results.admit(result);
+        }
+
+        @Override
+        public Network enter(Rounds rounds) throws IOException {
+            Membership membership = rounds.epoch().membership();
+            ClusterConfig config = membership.config();
+            if (epoch != null) {
+                epoch.mayStop().countDown();
+                reports.enter(membership);
+            }
+            reports.countSignatures(rounds.epoch().core().validator());
+            ReplicaNetwork network = new ReplicaNetwork(
+                    rounds, limits.apply(config), channels, loop, workers, reports, NettyReplica.this::dismiss);
+            epoch = new InEpoch(rounds, network, new CountDownLatch(1));
+            network.start(config);
+            ClusterConfig.ReplicaInfo self = config.replica(membership.self());
+            LOG.info(
+                    "{} runs: {} with n = {} and f = {}, at {}:{}",
+                    self.id(),
+                    config.protocol().configName(),
+                    config.n(),
+                    config.f(),
+                    self.host(),
+                    self.port());
+            return network;
+        }
+
+        @Override
+        public void report(Notice notice) {
+            reports.notices().accept(notice);
+            if (notice instanceof Notice.ReadyToStop) {
+                epoch.mayStop().countDown();
+            }
+        }
+
+        @Override
+        public void halted(String reason) {
+            LOG.error("{} stops, since its state is wrong: {}", id(), reason);
+            failure.complete(new HaltException(reason));
+        }
+
+        @Override
+        public void removed() {
+            isDismissed = true;
+        }
     }
 
     // --- the replica thread
 
     private void run() {
         try {
-            for (Optional<Effect.EndEpoch> end = epoch.run(); end.isPresent() && !stopping; end = epoch.run()) {
-                if (!lifecycle.nextEpoch(end.get())) {
-                    release();
-                    removed = true;
-                    return;
-                }
-                reports.enter(lifecycle.membership());
-                beginEpoch();
+            try {
+                loop.run();
+            } finally {
+                results.end();
+                epoch.mayStop().countDown();
             }
             if (isDismissed) {
                 release();
                 removed = true;
-                return;
+            } else if (!failure.isDone()) {
+                warnOfReplay();
             }
-            warnOfReplay();
-        } catch (HaltException e) {
-            LOG.error("{} stops, since its state is wrong: {}", id(), e.getMessage());
-            failure.complete(e);
-        } catch (IOException | ConfigException e) {
-            LOG.error("{} cannot enter the next epoch: {}. Correct that, and restart it", id(), e.getMessage());
-            failure.complete(e);
         } catch (Throwable e) {
             // A stopped replica is safe; one that goes on after a step that was cut short may not be.
             LOG.error("{} stops after an unexpected failure", id(), e);
             failure.complete(e);
         } finally {
-            running = false;
-            service.stop();
+            lanes.stop(driver.service()::closeSnapshot);
             disconnect(); // No peer must mistake this replica for a live one.
             reports.observer().stopped(id());
         }
@@ -185,13 +249,35 @@ public final class NettyReplica implements ControlledReplica {
         if (finding == RemovalWatch.Finding.REMOVED) {
             LOG.info("{} was removed from the cluster while it was away, and stops", id());
             isDismissed = true;
-            epoch.stop();
+            driver.stop();
         } else {
             fail(
                     "it is no member",
                     new ConfigException(
                             "the cluster has changed, and no longer knows its key. If it was removed, do not"
                                     + " start it again. If it got a new key, start it with that and the current cluster.yaml"));
+        }
+    }
+
+    /** On any thread. */
+    private void onFailed(Job job, Throwable cause) {
+        boolean isExplained = cause instanceof IOException || cause instanceof ConfigException;
+        if (job == Job.CERTIFY && !driver.isRunning()) {
+            LOG.info("{} stops without its last UI, which its next start will find: {}", id(), cause.toString());
+        } else if (job == Job.CERTIFY && cause instanceof IOException) {
+            LOG.error("{} stops, because its USIG has failed: {}", id(), cause.getMessage());
+            end(cause);
+        } else if (job == Job.ENTER_EPOCH && isExplained) {
+            LOG.error("{} cannot enter the next epoch: {}. Correct that, and restart it", id(), cause.getMessage());
+            end(cause);
+        } else {
+            fail(
+                    switch (job.lane()) {
+                        case ROUNDS -> isExplained ? "its store or its USIG has failed" : "an unexpected failure";
+                        case USIG -> "its USIG has failed";
+                        case SERVICE, SNAPSHOT, MAP_READS -> "the service cannot go on";
+                    },
+                    cause);
         }
     }
 
@@ -202,30 +288,17 @@ public final class NettyReplica implements ControlledReplica {
         } else {
             LOG.error("{} stops: {}", id(), what, cause);
         }
+        end(cause);
+    }
+
+    private void end(Throwable cause) {
         failure.complete(cause);
-        stop();
-    }
-
-    private void onUsigFailed(Throwable cause) {
-        if (stopping) {
-            LOG.info("{} stops without its last UI, which its next start will find: {}", id(), cause.toString());
-        } else if (cause instanceof IOException) {
-            LOG.error("{} stops, because its USIG has failed: {}", id(), cause.getMessage());
-            failure.complete(cause);
-            stop();
-        } else {
-            fail("its USIG has failed", cause);
-        }
-    }
-
-    private void stop() {
-        stopping = true;
-        epoch.stop();
+        driver.end();
     }
 
     private void disconnect() {
         if (epoch != null) {
-            epoch.disconnect();
+            epoch.network().close();
         }
         channels.disconnect();
     }
@@ -234,7 +307,7 @@ public final class NettyReplica implements ControlledReplica {
 
     @Override
     public ReplicaId id() {
-        return epoch.membership().self();
+        return epoch.rounds().epoch().membership().self();
     }
 
     @Override
@@ -244,17 +317,26 @@ public final class NettyReplica implements ControlledReplica {
 
     @Override
     public ReplicaStatus status() {
-        return epoch.status();
+        try {
+            if (isRunning()) {
+                return driver.status().get(STATUS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.debug("The replica is busy", e);
+        }
+        return recentStatus();
     }
 
     @Override
     public ReplicaStatus recentStatus() {
-        return epoch.recentStatus();
+        return driver.recentStatus();
     }
 
     @Override
     public boolean isRunning() {
-        return running && !stopping;
+        return driver.isRunning();
     }
 
     @Override
@@ -265,7 +347,7 @@ public final class NettyReplica implements ControlledReplica {
     /** What has been counted since the replica started. */
     public ReplicaMetrics metrics() {
         UsigMeter meter = lifecycle.usigMeter();
-        return reports.metrics(new UsigMetrics(meter.uis(), usig.busyTime(), meter.writes()));
+        return reports.metrics(new UsigMetrics(meter.uis(), driver.usig().busyTime(), meter.writes()));
     }
 
     @Override
@@ -278,7 +360,7 @@ public final class NettyReplica implements ControlledReplica {
 
     @Override
     public void kill() {
-        stop();
+        driver.stop();
         release();
         reports.awaitListener(STOP_TIMEOUT_MILLIS);
     }
@@ -286,7 +368,7 @@ public final class NettyReplica implements ControlledReplica {
     @Override
     public void isolate() {
         channels.isolate();
-        epoch.closeConnections();
+        epoch.network().closeConnections();
     }
 
     @Override
@@ -309,16 +391,29 @@ public final class NettyReplica implements ControlledReplica {
     /** The replica's own threads cannot wait for its work. */
     private void awaitCheckpoint() {
         Thread caller = Thread.currentThread();
-        if (!replays() || !isRunning() || caller.isInterrupted() || caller == thread || service.isCurrentThread()) {
+        if (!replays() || !isRunning() || caller.isInterrupted() || caller == thread || lanes.isServiceThread()) {
             return;
         }
         try {
             // Each position up to the checkpoint takes a UI.
             long positions = cluster().limits().get(Limit.CHECKPOINT_INTERVAL);
-            long forUis = Math.min(positions * usig.lastUiTime().toMillis(), LONGEST_FOR_UIS_MILLIS);
-            epoch.prepareToStop(CHECKPOINT_TIMEOUT_MILLIS + forUis);
+            long forUis = Math.min(positions * driver.usig().lastUiTime().toMillis(), LONGEST_FOR_UIS_MILLIS);
+            prepareToStop(epoch, CHECKPOINT_TIMEOUT_MILLIS + forUis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for a checkpoint, so that a restart has nothing to replay. Gives up if too few replicas are connected for one. */
+    private static void prepareToStop(InEpoch current, long timeoutMillis) throws InterruptedException {
+        ClusterConfig config = current.rounds().epoch().membership().config();
+        current.rounds().post(new Event.Stopping());
+        for (long left = timeoutMillis; left > 0; left -= WITHOUT_QUORUM_MILLIS) {
+            boolean hasQuorum = current.network().connected().size() + 1
+                    >= config.protocol().quorum(config.n());
+            if (current.mayStop().await(WITHOUT_QUORUM_MILLIS, TimeUnit.MILLISECONDS) || !hasQuorum) {
+                return;
+            }
         }
     }
 
@@ -347,10 +442,10 @@ public final class NettyReplica implements ControlledReplica {
     /** Safe to call again. */
     private void releaseAll() throws InterruptedException {
         boolean replicaEnded = joinReplicaThread();
-        service.stop();
-        boolean serviceEnded = service.join(STOP_TIMEOUT_MILLIS);
-        boolean usigEnded = usig.close(STOP_TIMEOUT_MILLIS);
-        if (service.leaveStore(STOP_TIMEOUT_MILLIS) && replicaEnded && usigEnded) {
+        lanes.stop(driver.service()::closeSnapshot);
+        boolean serviceEnded = lanes.joinService(STOP_TIMEOUT_MILLIS);
+        boolean usigEnded = lanes.leaveUsig(STOP_TIMEOUT_MILLIS);
+        if (lanes.leaveStore(STOP_TIMEOUT_MILLIS) && replicaEnded && usigEnded) {
             // Otherwise a thread still uses the store or the USIG, and they stay locked as long as this process runs.
             lifecycle.close();
         }

@@ -1,27 +1,18 @@
 package dev.quorate.transport.driver;
 
-import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.driver.Host;
+import dev.quorate.core.driver.ReplicaDriver;
 import dev.quorate.transport.thread.Waiter;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Decides which thread runs the {@link Rounds} of one epoch, and when. Thread-safe.
+ * Decides which thread runs the rounds of a {@link ReplicaDriver}, and when. Thread-safe.
  *
  * <p>The replica thread runs the rounds. While it sleeps, an event loop that has brought work runs one round itself, which saves
  * two wake-ups. It leaves effects that may block, and all further rounds, to the replica thread.
  */
 final class ReplicaLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
-
-    private final Rounds rounds;
+    private final ReplicaDriver driver;
     private final Waiter waiter;
 
     /** Held during a round. Guards the rounds, and the fields that are not volatile. */
@@ -39,22 +30,10 @@ final class ReplicaLoop {
      */
     private volatile boolean needsReplicaThread = true;
 
-    private volatile boolean stopping;
-
-    ReplicaLoop(Rounds rounds, Waiter waiter) {
-        this.rounds = rounds;
+    /** @param waiter what {@link Host#wake} signals */
+    ReplicaLoop(ReplicaDriver driver, Waiter waiter) {
+        this.driver = driver;
         this.waiter = waiter;
-    }
-
-    /** Has a round do something, unless the loop has stopped. */
-    void post(Work work, boolean beforeClients) {
-        add(work, beforeClients);
-        waiter.signal();
-    }
-
-    /** Queues work without waking anybody. The caller must then call {@link #wake} or {@link #runRoundOrWake}. */
-    void add(Work work, boolean beforeClients) {
-        rounds.add(work, beforeClients);
     }
 
     /** Wakes the replica thread if it has something to do. */
@@ -68,7 +47,7 @@ final class ReplicaLoop {
     void runRoundOrWake() {
         if (lock.tryLock()) {
             try {
-                if (!needsReplicaThread && !stopping && !tryRound()) {
+                if (!needsReplicaThread && driver.isRunning() && !tryRound()) {
                     needsReplicaThread = true;
                 }
             } finally {
@@ -81,74 +60,40 @@ final class ReplicaLoop {
     /** Returns whether the round is complete, and the replica thread may sleep for as long as it meant to. */
     private boolean tryRound() {
         try {
-            rounds.handleWork();
-            if (rounds.effectsMayBlock()) {
+            driver.handleWork();
+            if (driver.effectsMayBlock()) {
                 return false;
             }
-            rounds.applyEffects();
-            return rounds.nextDueNanos() - wakeUpNanos >= 0;
+            driver.applyEffects();
+            return driver.nextDueNanos() - wakeUpNanos >= 0;
         } catch (Throwable e) {
             failure = e;
             return false;
         }
     }
 
-    /** Has {@link #run} return soon. */
-    void stop() {
-        stopping = true;
-        waiter.signal();
-    }
-
-    /** Where the replica stood a moment ago, unless its thread is blocked. */
-    ProtocolStatus recentStatus() {
-        return rounds.lastStatus();
-    }
-
-    /** Where the replica stands, or where it stood last, if it does not answer in time. */
-    ProtocolStatus status(long timeoutMillis) {
-        CompletableFuture<ProtocolStatus> answer = new CompletableFuture<>();
-        try {
-            if (!stopping) {
-                post(new Work.Query(answer), true);
-                return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (TimeoutException | ExecutionException e) {
-            LOG.debug("The replica is busy or has stopped", e);
-        }
-        return recentStatus();
-    }
-
-    /**
-     * Handles work on the replica thread until it is stopped. Work may have been posted before.
-     *
-     * @param first gives the first event. No variable keeps that, because it may hold whole states
-     * @throws HaltException if the protocol finds its own state wrong
-     */
-    void run(Supplier<Event.Recovered> first, EffectApplier applier, Outgoing outgoing) {
+    /** Runs rounds on the replica thread until the driver stops. Work may have come before. */
+    void run() {
         lock.lock();
         try {
-            rounds.begin(first, applier, outgoing);
-            while (!stopping) {
-                rounds.handleWork();
-                rounds.applyEffects();
+            driver.begin();
+            while (driver.isRunning()) {
+                driver.runRound();
                 awaitWork();
             }
-            rounds.applyEffects(); // An event loop may have left some.
+            driver.applyEffects(); // An event loop may have left some.
         } finally {
-            stopping = true;
+            driver.end();
             lock.unlock();
-            rounds.answerQueries();
         }
     }
 
     /** Event loops may run rounds meanwhile. Throws what one of those has thrown. */
     private void awaitWork() {
-        if (stopping || rounds.hasWork()) {
+        if (!driver.isRunning() || driver.hasWork()) {
             return;
         }
-        long until = rounds.nextDueNanos();
+        long until = driver.nextDueNanos();
         wakeUpNanos = until;
         needsReplicaThread = false;
         lock.unlock();
@@ -161,7 +106,7 @@ final class ReplicaLoop {
     }
 
     private boolean hasWork() {
-        return stopping || needsReplicaThread || rounds.hasWork();
+        return !driver.isRunning() || needsReplicaThread || driver.hasWork();
     }
 
     private void rethrowFailure() {

@@ -4,15 +4,16 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.driver.Network;
+import dev.quorate.core.driver.Rounds;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.ProtocolStatus;
-import dev.quorate.core.storage.Durability;
 import dev.quorate.core.wire.OwnCounter;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.Acceptor;
 import dev.quorate.transport.channel.ChannelSetup;
@@ -43,23 +44,22 @@ import java.util.stream.IntStream;
 
 /**
  * A replica's connections to the other replicas and to clients in one epoch. As an {@link Acceptor} it is called by event loops, as
- * {@link Outgoing} by the replica thread.
+ * {@link Network} by the replica thread.
  */
-final class ReplicaNetwork implements Outgoing, Acceptor {
+final class ReplicaNetwork implements Network, Acceptor {
     /** The open connection, plus closed ones whose messages have not been handled yet. */
     private static final int CONNECTIONS_OF_A_REPLICA = 3;
 
     private final ReplicaCore core;
-    private final Optional<Durability> durability;
+    private final Rounds rounds;
     private final Handovers handovers;
     private final ReplicaLoop loop;
     private final WorkerPool workers;
     private final Map<EventLoop, ReadPass> passes = new ConcurrentHashMap<>();
+    private final boolean usigMayBlock;
     private final boolean messagesMayBlock;
     private final Rejections rejections;
     private final ReplicaReports reports;
-    private final HealthWatch health;
-    private final long epoch;
     private final Traffic traffic;
     private final ClientConnections clients;
     private final ClientMemory clientMemory;
@@ -79,31 +79,28 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     /** What has frames to flush. Only for the replica thread. */
     private final Set<Connection> written = new LinkedHashSet<>();
 
-    /** @param durability what the replica's store promises, if it has one */
+    /** @param dismissed stops a replica that its peers no longer accept */
     ReplicaNetwork(
-            ReplicaLifecycle.Current current,
-            Optional<Durability> durability,
+            Rounds rounds,
             TransportLimits limits,
             ReplicaChannels channels,
             ReplicaLoop loop,
             WorkerPool workers,
             ReplicaReports reports,
-            HealthWatch health,
             Consumer<RemovalWatch.Finding> dismissed) {
+        ReplicaLifecycle.Current current = rounds.epoch();
         ClusterConfig config = current.membership().config();
         this.channels = channels;
         this.core = current.core();
-        this.durability = durability;
+        this.rounds = rounds;
         this.handovers = current.membership().handovers();
         this.loop = loop;
         this.workers = workers;
         // A USIG that may wait when it makes a UI may also wait when it verifies one.
-        boolean usigMayBlock = config.usig().isPresent()
+        this.usigMayBlock = config.usig().isPresent()
                 && core.sealer().counter().map(OwnCounter::mayBlock).orElse(true);
         this.messagesMayBlock = usigMayBlock || reports.isObserved();
         this.reports = reports;
-        this.health = health;
-        this.epoch = config.epoch().code();
         this.rejections = reports.rejections();
         this.traffic = reports.traffic();
         this.limits = limits;
@@ -122,13 +119,8 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
                 traffic,
                 channels.tlsTasks(),
                 this);
-        this.removal = new RemovalWatch(config, core.id(), channels, setup, this::connectedPeers, dismissed);
-    }
-
-    private int connectedPeers() {
-        return (int) IntStream.range(0, replicas.length())
-                .filter(id -> replicas.get(id) != null)
-                .count();
+        this.removal = new RemovalWatch(
+                config, core.id(), channels, setup, () -> connected().size(), dismissed);
     }
 
     /** Connects to the other replicas, unless this one has already stopped. */
@@ -148,14 +140,15 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
         synchronized (replicas) {
             for (int id = 0; id < replicas.length() && !closed; id++) {
                 if (id != core.id().value() && replicas.get(id) == null) {
-                    loop.post(new Work.Happened(new Event.PeerDisconnected(new ReplicaId(id))), true);
+                    rounds.post(new Event.PeerDisconnected(new ReplicaId(id)));
                 }
             }
         }
     }
 
     /** The epoch has ended, and all stay connected for the next one. */
-    synchronized void endEpoch() {
+    @Override
+    public synchronized void end() {
         closed = true;
         endsEpoch = true;
         removal.close();
@@ -167,7 +160,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     }
 
     /**
-     * Ends all connections, and accepts and dials none any more; not after {@link #endEpoch}. Waits for nothing but a {@link #start}
+     * Ends all connections, and accepts and dials none any more; not after {@link #end}. Waits for nothing but a {@link #start}
      * that is under way. On any thread; more calls are fine.
      */
     synchronized void close() {
@@ -245,7 +238,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
         // Two event loops may race here: the protocol's last event must match the actual state.
         synchronized (replicas) {
             previous = replicas.getAndSet(peer.value(), connection);
-            loop.post(new Work.Happened(new Event.PeerConnected(peer)), true);
+            rounds.post(new Event.PeerConnected(peer));
         }
         if (previous != null) {
             previous.close();
@@ -259,7 +252,7 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     private void replicaDisconnected(ReplicaId peer, Connection connection) {
         synchronized (replicas) {
             if (replicas.compareAndSet(peer.value(), connection, null) && !closed) {
-                loop.post(new Work.Happened(new Event.PeerDisconnected(peer)), true);
+                rounds.post(new Event.PeerDisconnected(peer));
             }
         }
     }
@@ -267,40 +260,33 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     private Receiver receiver(Connection connection, Runnable onClosed, Runnable onDone) {
         ReadPass pass =
                 passes.computeIfAbsent(connection.eventLoop(), its -> new ReadPass(its, loop, messagesMayBlock));
-        return new InboundQueue(
-                connection, core.validator(), handovers, rejections, workers, pass, loop, onClosed, onDone);
+        return new InboundQueue(connection, rounds, rejections, workers, pass, loop, onClosed, onDone);
     }
 
     // --- on the replica thread
 
     @Override
-    public void send(ReplicaId to, Bytes frame) {
-        write(replicas.get(to.value()), frame);
+    public void send(ReplicaId to, Verified<? extends Message> message) {
+        write(replicas.get(to.value()), message.frame());
     }
 
     @Override
-    public void broadcast(Bytes frame) {
+    public void broadcast(Verified<? extends Message> message) {
         for (int id = 0; id < replicas.length(); id++) {
             if (id != core.id().value()) {
-                write(replicas.get(id), frame);
+                write(replicas.get(id), message.frame());
             }
         }
     }
 
     @Override
-    public void sendToClient(ClientId to, long session, Bytes frame) {
-        write(clients.of(to, session), frame);
+    public void sendToClient(ClientId to, long session, Verified<? extends Message> message) {
+        write(clients.of(to, session), message.frame());
     }
 
     @Override
-    public void sendToAll(Bytes frame) {
-        broadcast(frame);
-        clients.all().forEach(client -> write(client, frame));
-    }
-
-    @Override
-    public void answer(Connection connection, Bytes frame) {
-        write(connection, frame);
+    public void sendToClients(Verified<? extends Message> message) {
+        clients.all().forEach(client -> write(client, message.frame()));
     }
 
     private void write(Connection connection, Bytes frame) {
@@ -321,6 +307,10 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
 
     // --- on any thread
 
+    boolean usigMayBlock() {
+        return usigMayBlock;
+    }
+
     /** The replicas to which there is a connection. */
     List<ReplicaId> connected() {
         return IntStream.range(0, replicas.length())
@@ -330,29 +320,15 @@ final class ReplicaNetwork implements Outgoing, Acceptor {
     }
 
     @Override
-    public ReplicaStatus describe(ProtocolStatus status) {
+    public Figures figures() {
         // Before the total, which is then at least as large whatever is counted meanwhile.
         long surplus = rejections.surplus();
-        return new ReplicaStatus(
-                core.id(),
-                status.view(),
-                status.primary(),
-                status.ordered(),
-                status.executed(),
-                status.stable(),
-                status.pendingRequests(),
+        return new Figures(
                 connected(),
                 clients.clients(),
                 rejections.total() - surplus,
                 surplus,
-                status.rejoining(),
-                durability,
                 reports.liars(),
-                reports.fetchingState(),
-                core.service().maps().statistics(),
-                epoch,
-                health.supported(),
-                health.health(),
-                health.workingPeers());
+                reports.fetchingState());
     }
 }

@@ -1,38 +1,28 @@
 package dev.quorate.transport.driver;
 
+import dev.quorate.core.driver.Host;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Event;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 
 /**
  * What the service has done, on its way to the replica thread. When the results on the way are too many bytes, the service's
  * thread waits until the replica thread has kept them and handed the replies to the channels. Otherwise the results of large
  * batches would fill the memory. Thread-safe.
  */
-final class ResultFlow implements Consumer<Event> {
+final class ResultFlow {
     /** The limit for results in transit; a larger result must travel alone. */
     static final int MAX_BYTES = 16 << 20;
 
     private final Semaphore room = new Semaphore(MAX_BYTES);
-    private final Consumer<Work> loop;
     private volatile boolean ended;
 
-    /** @param loop takes work for the replica thread */
-    ResultFlow(Consumer<Work> loop) {
-        this.loop = loop;
-    }
-
-    @Override
-    public void accept(Event event) {
-        int bytes = (int) Math.min(MAX_BYTES, bytesOf(event));
+    /** See {@link Host#admit}. */
+    Runnable admit(Event result) {
+        int bytes = ended ? 0 : (int) Math.min(MAX_BYTES, bytesOf(result));
         room.acquireUninterruptibly(bytes);
-        if (ended) {
-            room.release(bytes);
-        } else {
-            loop.accept(new Work.Happened(event, () -> room.release(bytes)));
-        }
+        return () -> room.release(bytes);
     }
 
     private static long bytesOf(Event event) {
@@ -47,9 +37,9 @@ final class ResultFlow implements Consumer<Event> {
         return results.stream().mapToLong(result -> result.value().length()).sum();
     }
 
-    /** The epoch's loop has ended: from now on nobody waits, and what the service does is dropped. */
+    /** The rounds have ended: from now on nobody waits. */
     void end() {
         ended = true;
-        room.release(Integer.MAX_VALUE - MAX_BYTES);
+        room.release(MAX_BYTES);
     }
 }

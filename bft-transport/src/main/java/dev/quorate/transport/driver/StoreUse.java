@@ -1,5 +1,6 @@
 package dev.quorate.transport.driver;
 
+import dev.quorate.core.driver.Host;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -9,24 +10,18 @@ import java.util.concurrent.TimeUnit;
  * Shields a thread from interrupts while it uses the store, because they would close the store's files. Thread-safe.
  */
 final class StoreUse {
-    /** Something that is done with the store. */
-    @FunctionalInterface
-    interface Action {
-        void run() throws IOException;
-    }
-
     private final Set<Thread> users = new HashSet<>();
     private boolean ended;
 
     /**
-     * Uses the store, without being interrupted.
+     * Performs a step that uses the store, without being interrupted.
      *
      * @throws InterruptedException if this thread has been interrupted, or nobody may use the store any more
      */
-    void run(Action action) throws IOException, InterruptedException {
+    Runnable run(Host.Step step) throws IOException, InterruptedException {
         begin();
         try {
-            action.run();
+            return step.perform();
         } finally {
             leave();
         }

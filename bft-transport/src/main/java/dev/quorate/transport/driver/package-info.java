@@ -1,6 +1,5 @@
 /**
- * The threads around a replica's state machine. Internal to the runtime: applications have no use for
- * it.
+ * The threads and channels that host a {@link dev.quorate.core.driver.ReplicaDriver}.
  *
  * <p>A replica has these threads: event loops, which read and write channels; workers, which validate what arrived; the
  * replica thread, which runs the protocol; and the service thread, which alone touches the service.

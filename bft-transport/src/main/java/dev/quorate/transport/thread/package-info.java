@@ -1,5 +1,5 @@
 /**
- * Threads, pools and timers that know nothing of replication.
+ * Threads and pools that know nothing of replication.
  *
  * <p>API level: internal.
  */

@@ -4,37 +4,47 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.View;
-import dev.quorate.core.runtime.EffectQueue;
+import dev.quorate.core.driver.ReplicaDriver;
+import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.runtime.ReplicaSetup;
+import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
 import dev.quorate.transport.FakeProtocol;
-import dev.quorate.transport.thread.TimerQueue;
 import dev.quorate.transport.thread.Waiter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The test's own thread plays the event loop. The replica thread never wakes by itself, so a lost wake-up fails a test. */
 class ReplicaLoopTest {
@@ -49,15 +59,34 @@ class ReplicaLoopTest {
 
     private final List<Step> steps = new CopyOnWriteArrayList<>();
     private final AtomicReference<Runnable> beforeSleep = new AtomicReference<>(() -> {});
+    /** An inbox queues work without waking anybody. */
+    private final AtomicBoolean isQuiet = new AtomicBoolean();
+
     private final AtomicInteger signals = new AtomicInteger();
+    private final Waiter waiter = new SoundSleeper();
+    private final ThreadHost host = new ThreadHost() {
+        @Override
+        public void wake() {
+            if (!isQuiet.get()) {
+                waiter.signal();
+            }
+        }
+    };
+
+    @TempDir
+    private Path folder;
+
+    private ReplicaLifecycle lifecycle;
+    private ReplicaDriver driver;
     private ReplicaLoop loop;
     private FutureTask<Void> running;
     private Thread replicaThread;
 
     @AfterEach
     void stop() throws InterruptedException {
-        loop.stop();
+        driver.stop();
         replicaThread.join();
+        lifecycle.close();
     }
 
     @Test
@@ -79,7 +108,7 @@ class ReplicaLoopTest {
     @Test
     void aRoundThatMeetsAStopIsCompleted() throws Exception {
         start(true, () -> {
-            loop.stop();
+            driver.stop();
             return List.of(PERSIST);
         });
         bringEvent();
@@ -98,10 +127,11 @@ class ReplicaLoopTest {
     }
 
     @Test
-    void aHaltInTheCallersRoundStopsTheReplica() {
+    void aHaltInTheCallersRoundStopsTheReplica() throws Exception {
         start(false, () -> List.of(PERSIST, new Effect.Halt("a test says so")));
         bringEvent();
-        assertThatThrownBy(running::get).cause().isInstanceOf(HaltException.class);
+        running.get();
+        assertThat(host.failures).singleElement().isInstanceOf(HaltException.class);
         assertThat(steps).extracting(Step::what).doesNotContain(PERSIST);
     }
 
@@ -153,7 +183,7 @@ class ReplicaLoopTest {
         ReadPass pass = new ReadPass(channel.eventLoop(), loop, false);
         assertThat(pass.takes(Bytes.wrap(new byte[1 << 20]))).isFalse();
         assertThat(pass.takes(Bytes.EMPTY)).isTrue();
-        loop.add(new Work.Happened(EVENT), true);
+        queueEvent();
         eventually().pollInSameThread().until(() -> !pass.takes(Bytes.EMPTY));
         assertThat(steps).isEmpty();
 
@@ -164,8 +194,14 @@ class ReplicaLoopTest {
                 .isFalse();
     }
 
+    private void queueEvent() {
+        isQuiet.set(true);
+        host.rounds.post(EVENT);
+        isQuiet.set(false);
+    }
+
     private void bringEvent() {
-        loop.add(new Work.Happened(EVENT), true);
+        queueEvent();
         loop.runRoundOrWake();
     }
 
@@ -189,31 +225,35 @@ class ReplicaLoopTest {
 
     private void prepare(boolean storeMayBlock, Supplier<List<Effect>> effectsOfEvent) {
         ClusterKeys keys = ClusterKeys.of(4, 1);
-        ReplicaCore real = ReplicaCore.create(keys.config(), keys.replica(0), new Counter());
         FakeProtocol protocol = new FakeProtocol(event -> event.equals(EVENT) ? effectsOfEvent.get() : List.of());
-        ReplicaCore core = new ReplicaCore(real.id(), real.validator(), protocol, real.service(), real.sealer());
-        HealthWatch health = new HealthWatch(keys.config(), SupportedVersions.FIRST, () -> true, () -> 0, () -> 0);
-        TimerQueue timers = new TimerQueue();
-        Recorder recorder = new Recorder();
-        Outgoing outgoing = idle(Outgoing.class);
-        EffectApplier applier = new EffectApplier(
-                core.id(),
-                idle(EffectQueue.Store.class),
-                storeMayBlock,
-                outgoing,
-                timers,
-                recorder,
-                idle(EffectApplier.Handler.class));
-        loop = new ReplicaLoop(new Rounds(core, timers, recorder, health), new SoundSleeper());
-        Event.Recovered first = new Event.Recovered(new TreeMap<>(), List.of(), false, true);
-        running = new FutureTask<>(() -> loop.run(() -> first, applier, outgoing), null);
+        Platform platform = new Platform() {
+            @Override
+            public ReplicaCore core(
+                    ClusterConfig config, Identity key, ReplicatedService service, Optional<ReplicaUsig> usig) {
+                ReplicaCore real = Platform.super.core(config, key, service, usig);
+                return new ReplicaCore(real.id(), real.validator(), protocol, real.service(), real.sealer());
+            }
+        };
+        Optional<StoreProvider> store = storeMayBlock ? Optional.of(FileStore.in(folder)) : Optional.empty();
+        ReplicaSetup setup = new ReplicaSetup(
+                keys.config(),
+                keys.replica(0),
+                new Counter(),
+                ReplicaObserver.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                store,
+                true);
+        try {
+            lifecycle = ReplicaLifecycle.open(setup, platform);
+            driver = new ReplicaDriver(lifecycle, host, new Recorder());
+            driver.connect();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        loop = new ReplicaLoop(driver, waiter);
+        running = new FutureTask<>(loop::run, null);
         replicaThread = new Thread(running);
-    }
-
-    /** An implementation whose methods do nothing. */
-    private static <T> T idle(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> null));
     }
 
     @SuppressWarnings("unchecked") // The cast hides the exception from the compiler.

@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Test;
 class ResultFlowTest {
     private static final Event LARGE = results(ResultFlow.MAX_BYTES);
 
-    private final List<Work> handedOver = new CopyOnWriteArrayList<>();
-    private final ResultFlow flow = new ResultFlow(handedOver::add);
+    private final List<Runnable> handedOver = new CopyOnWriteArrayList<>();
+    private final ResultFlow flow = new ResultFlow();
 
     @Test
     void theServiceWaitsUntilTheReplicaHasHandledLargeResults() throws InterruptedException {
         Thread service = service(LARGE, results(1));
         eventually().until(() -> service.getState() == Thread.State.WAITING);
         assertThat(handedOver).hasSize(1);
-        ((Work.Happened) handedOver.get(0)).applied().run();
+        handedOver.get(0).run();
         service.join();
         assertThat(handedOver).hasSize(2);
     }
@@ -35,10 +35,9 @@ class ResultFlowTest {
         eventually().until(() -> service.getState() == Thread.State.WAITING);
         flow.end();
         service.join();
-        assertThat(handedOver).as("nobody would take the others").hasSize(1);
+        assertThat(handedOver).hasSize(3);
     }
 
-    /** The service's thread has to go on in the next epoch. */
     @Test
     void afterTheEndAnyAmountOfResultsPasses() {
         flow.end();
@@ -47,7 +46,7 @@ class ResultFlowTest {
     }
 
     private Thread service(Event... done) {
-        Thread service = new Thread(() -> List.of(done).forEach(flow));
+        Thread service = new Thread(() -> List.of(done).forEach(result -> handedOver.add(flow.admit(result))));
         service.setDaemon(true);
         service.start();
         return service;

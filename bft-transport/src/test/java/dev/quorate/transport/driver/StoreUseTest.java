@@ -4,6 +4,7 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -14,10 +15,17 @@ class StoreUseTest {
     private final CountDownLatch goOn = new CountDownLatch(1);
     private final CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
 
+    private void run(Runnable action) throws IOException, InterruptedException {
+        use.run(() -> {
+            action.run();
+            return () -> {};
+        });
+    }
+
     private Thread startUser() throws InterruptedException {
         Thread user = new Thread(() -> {
             try {
-                use.run(() -> {
+                run(() -> {
                     inside.countDown();
                     while (goOn.getCount() > 0) {
                         Thread.onSpinWait(); // Nothing that an interrupt would end.
@@ -43,11 +51,11 @@ class StoreUseTest {
 
     @Test
     void whoDoesNotIs() throws Exception {
-        use.run(() -> {});
+        run(() -> {});
         use.interrupt(Thread.currentThread());
-        assertThatThrownBy(() -> use.run(() -> interrupted.complete(true))).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> run(() -> interrupted.complete(true))).isInstanceOf(InterruptedException.class);
         assertThat(interrupted).isNotDone();
-        use.run(() -> interrupted.complete(Thread.currentThread().isInterrupted()));
+        run(() -> interrupted.complete(Thread.currentThread().isInterrupted()));
         assertThat(interrupted.get()).isFalse();
     }
 
@@ -58,7 +66,7 @@ class StoreUseTest {
         goOn.countDown();
         user.join();
         assertThat(use.end(1)).isTrue();
-        assertThatThrownBy(() -> use.run(() -> {})).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> run(() -> {})).isInstanceOf(InterruptedException.class);
         assertThat(Thread.interrupted()).isFalse();
     }
 

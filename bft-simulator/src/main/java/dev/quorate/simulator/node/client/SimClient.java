@@ -4,9 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Renewal;
-import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Peer;
@@ -25,7 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A correct client of a run: opens one session after the other, and has each of them execute operations. */
@@ -108,7 +106,7 @@ public final class SimClient implements SimNetwork.Node {
     }
 
     /** The driver of one of its sessions. All of them know the same configuration. */
-    private Optional<ClientDriver> anyDriver() {
+    private Optional<SessionRun> anyDriver() {
         return sessions.stream().findFirst().map(SimSession::driver).or(() -> watcher.map(SimWatcher::driver));
     }
 
@@ -137,7 +135,7 @@ public final class SimClient implements SimNetwork.Node {
         highestSession = Math.max(highestSession, session);
         sessions.add(new SimSession(world, this, session, operations, plan.pipeline(), random));
         world.coverage().count("client opens a session");
-        epochs.forEach(sessions.get(sessions.size() - 1).driver()::follow);
+        epochs.forEach(sessions.get(sessions.size() - 1).driver()::take);
         sessions.get(sessions.size() - 1).start();
     }
 
@@ -168,7 +166,7 @@ public final class SimClient implements SimNetwork.Node {
 
     /** The configuration that it knows; empty while it has no session. */
     public Optional<ClusterConfig> config() {
-        return anyDriver().map(ClientDriver::config);
+        return anyDriver().map(SessionRun::config);
     }
 
     /** How many of its invocations have not ended. */
@@ -246,19 +244,19 @@ public final class SimClient implements SimNetwork.Node {
 
     @Override
     public void reconnected(Peer other) {
-        tell(other, ClientEvent.Connected::new);
+        tell(session -> session.connected(other));
     }
 
     @Override
     public void disconnected(Peer other) {
-        tell(other, ClientEvent.Disconnected::new);
+        tell(session -> session.disconnected(other));
     }
 
     /** Other clients rely on their timers. */
-    private void tell(Peer other, Function<ReplicaId, ClientEvent> news) {
+    private void tell(Consumer<SessionRun> news) {
         if (isAttentive()) {
-            List.copyOf(sessions).forEach(session -> session.driver().tell(other, news));
-            watcher.ifPresent(own -> own.driver().tell(other, news));
+            List.copyOf(sessions).forEach(session -> news.accept(session.driver()));
+            watcher.ifPresent(own -> news.accept(own.driver()));
         }
     }
 

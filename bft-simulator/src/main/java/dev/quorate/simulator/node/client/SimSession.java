@@ -10,11 +10,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** One session of a workload: has so many operations executed, a few at a time. */
-final class SimSession implements ClientDriver.Listener {
+final class SimSession implements SessionRun.Listener {
     private final World world;
     private final SimClient client;
     private final int pipeline;
-    private final ClientDriver driver;
+    private final SessionRun driver;
     private final SortedSet<Long> outstanding = new TreeSet<>();
     private final int abandonedAfter;
     private int remaining;
@@ -26,11 +26,11 @@ final class SimSession implements ClientDriver.Listener {
         this.client = client;
         this.pipeline = pipeline;
         this.remaining = operations;
-        this.driver = new ClientDriver(world, client.id(), session, this);
+        this.driver = new SessionRun(world, client.id(), session, this);
         this.abandonedAfter = client.abandons() ? random.between(0, operations - 1) : Integer.MAX_VALUE;
     }
 
-    ClientDriver driver() {
+    SessionRun driver() {
         return driver;
     }
 

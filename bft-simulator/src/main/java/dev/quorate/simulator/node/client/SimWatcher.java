@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** A session of a correct client that follows a few ranges of the map, each with one watch after the other. */
-final class SimWatcher implements ClientDriver.Listener {
+final class SimWatcher implements SessionRun.Listener {
     /** No other session of the client has this name. */
     private static final long SESSION = RequestId.SESSION_STEP / 2;
 
@@ -40,7 +40,7 @@ final class SimWatcher implements ClientDriver.Listener {
 
     private final World world;
     private final Randomness random;
-    private final ClientDriver driver;
+    private final SessionRun driver;
     private final List<Follower> followers = new ArrayList<>();
     private final Map<Long, Follower> open = new TreeMap<>();
     private long lastTicket;
@@ -49,7 +49,7 @@ final class SimWatcher implements ClientDriver.Listener {
     SimWatcher(World world, ClientId client, ServiceOnMap.Shape shape) {
         this.world = world;
         this.random = world.seed().stream("watcher", client.value());
-        this.driver = new ClientDriver(world, client, SESSION, this);
+        this.driver = new SessionRun(world, client, SESSION, this);
         for (int ranges = random.between(1, 3); ranges > 0; ranges--) {
             ProofQuery keys = shape.randomQuery(random);
             followers.add(
@@ -57,7 +57,7 @@ final class SimWatcher implements ClientDriver.Listener {
         }
     }
 
-    ClientDriver driver() {
+    SessionRun driver() {
         return driver;
     }
 

@@ -1,4 +1,4 @@
-package dev.quorate.transport.thread;
+package dev.quorate.core.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class TimerQueueTest {
-    private final TimerQueue timers = new TimerQueue();
+    private final TimerQueue<TimerId> timers = new TimerQueue<>();
 
     private static TimerId timer(int number) {
         return new TimerId(TimerId.Kind.STATUS, new View(number));
@@ -60,7 +60,7 @@ class TimerQueueTest {
     /** Against a map of deadlines, which is obviously right, with many replaced and stopped timers. */
     @Property(tries = 100, seed = "1")
     void behavesLikeAMapOfDeadlines(@ForAll @Size(max = 500) List<@IntRange(min = 0, max = 999) Integer> steps) {
-        TimerQueue queue = new TimerQueue();
+        TimerQueue<TimerId> queue = new TimerQueue<>();
         Map<Integer, Long> expected = new TreeMap<>();
         long now = 0;
         for (int step : steps) {

@@ -1,9 +1,8 @@
-package dev.quorate.transport.driver;
+package dev.quorate.core.driver;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.health.HealthJudge;
 import dev.quorate.core.health.HealthJudge.Verdict;
 import dev.quorate.core.smr.ProtocolStatus;
@@ -15,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's health, for as long as the replica lives. The replica thread feeds the judge. Any other thread reads the last verdict
+ * A replica's health, for as long as the replica lives. The rounds feed the judge. Any other thread reads the last verdict
  * without waiting, and so also notices when no new one comes.
  */
-final class HealthWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
+public final class HealthMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
     private final HealthJudge judge;
-    private final SupportedVersions supported;
+    private final LongSupplier clock;
     private final BooleanSupplier isRunning;
     private final LongSupplier serviceBusyNanos;
     private final LongSupplier usigOverdueNanos;
@@ -38,31 +37,27 @@ final class HealthWatch {
      * @param serviceBusyNanos how long the service has been in its current step
      * @param usigOverdueNanos how long the USIG has been late with a UI
      */
-    HealthWatch(
+    HealthMonitor(
             ClusterConfig first,
-            SupportedVersions supported,
+            LongSupplier clock,
             BooleanSupplier isRunning,
             LongSupplier serviceBusyNanos,
             LongSupplier usigOverdueNanos) {
-        this.judge = new HealthJudge(first, System.nanoTime());
-        this.supported = supported;
+        this.judge = new HealthJudge(first, clock.getAsLong());
+        this.clock = clock;
         this.isRunning = isRunning;
         this.serviceBusyNanos = serviceBusyNanos;
         this.usigOverdueNanos = usigOverdueNanos;
     }
 
-    /** For the replica thread. */
+    /** For the rounds. */
     HealthJudge judge() {
         return judge;
     }
 
-    /** Makes a new verdict. On the replica thread. */
+    /** Makes a new verdict. For the rounds. */
     void update(ProtocolStatus status, boolean hasDiverged, long now) {
         verdict = judge.judge(status, hasDiverged, now);
-    }
-
-    SupportedVersions supported() {
-        return supported;
     }
 
     ReplicaHealth health() {
@@ -74,20 +69,20 @@ final class HealthWatch {
             return ReplicaHealth.STARTING;
         }
         // Without its USIG a replica cannot vote, so that counts like a thread that is blocked.
-        long blockedNanos = Math.max(System.nanoTime() - last.at(), usigOverdueNanos.getAsLong());
+        long blockedNanos = Math.max(clock.getAsLong() - last.at(), usigOverdueNanos.getAsLong());
         return last.healthAt(last.at() + blockedNanos, serviceBusyNanos.getAsLong());
     }
 
-    /** None if the replica thread no longer hears them. */
+    /** None if the rounds no longer hear them. */
     List<ReplicaId> workingPeers() {
         Verdict last = verdict;
-        return last == null || last.isStale(System.nanoTime()) || !isRunning.getAsBoolean()
+        return last == null || last.isStale(clock.getAsLong()) || !isRunning.getAsBoolean()
                 ? List.of()
                 : last.workingPeers();
     }
 
-    /** Logs a change of health. Not on the replica thread, which may be the one that is blocked. */
-    synchronized void logChange(ReplicaId self) {
+    /** Logs a change of health. Not from the rounds, which may be what is blocked. */
+    public synchronized void logChange(ReplicaId self) {
         ReplicaHealth health = health();
         if (health == logged || health == ReplicaHealth.STOPPED) {
             return;
@@ -106,7 +101,7 @@ final class HealthWatch {
     }
 
     private String blockage() {
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         Verdict last = verdict;
         long overdue = usigOverdueNanos.getAsLong();
         if (last.isStale(last.at() + overdue)) {

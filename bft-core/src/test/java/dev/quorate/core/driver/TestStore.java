@@ -1,4 +1,4 @@
-package dev.quorate.core.pbft;
+package dev.quorate.core.driver;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.Condition;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** What one replica has on its disk. It outlives the replica, and a test says what a crash costs it. */
-final class LoopbackStore implements ReplicaStore, StoreProvider {
+public final class TestStore implements ReplicaStore, StoreProvider {
     private record Stored(Snapshot snapshot) implements StoredSnapshot {
         @Override
         public SequenceNumber sequenceNumber() {
@@ -60,8 +60,8 @@ final class LoopbackStore implements ReplicaStore, StoreProvider {
     private final SortedMap<String, Bytes> cells = new TreeMap<>();
     private final NavigableMap<SequenceNumber, Snapshot> snapshots = new TreeMap<>();
 
-    LoopbackStore copy() {
-        LoopbackStore copy = new LoopbackStore();
+    public TestStore copy() {
+        TestStore copy = new TestStore();
         copy.condition = condition;
         copy.records.addAll(records);
         copy.cells.putAll(cells);
@@ -70,7 +70,7 @@ final class LoopbackStore implements ReplicaStore, StoreProvider {
     }
 
     /** What was being written last gets to the disk in part: without the last {@code count} records of that kind. */
-    void loseLast(int count, Predicate<Bytes> kind) {
+    public void loseLast(int count, Predicate<Bytes> kind) {
         int left = count;
         for (int i = records.size() - 1; i >= 0 && left > 0; i--) {
             if (kind.test(records.get(i).bytes())) {
@@ -81,12 +81,17 @@ final class LoopbackStore implements ReplicaStore, StoreProvider {
     }
 
     /** How many records and states it holds. */
-    int size() {
+    public int size() {
         return records.size() + snapshots.size();
     }
 
+    /** The records in its log. */
+    public List<Bytes> records() {
+        return records.stream().map(LogEntry.Logged::bytes).toList();
+    }
+
     /** The log cannot be read any more; the states can. */
-    void damageLog() {
+    public void damageLog() {
         records.clear();
         cells.clear();
         condition = Condition.LOST;

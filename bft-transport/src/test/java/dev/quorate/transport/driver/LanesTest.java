@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.driver.ServiceSteps;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
@@ -16,6 +18,7 @@ import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.Patience;
 import dev.quorate.transport.SlowlyWritten;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,35 +30,33 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The service goes on while its state is written. */
-class ServiceThreadTest {
+class LanesTest {
     private final SlowlyWritten service = new SlowlyWritten();
     private final List<Event> done = new CopyOnWriteArrayList<>();
-    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-    private final ServiceThread thread =
-            new ServiceThread("test", new ServiceRunner(service, Limits.defaults()), (at, image) -> {}, failures::add);
+    private final ThreadHost host = new ThreadHost();
+    private final List<Throwable> failures = host.failures;
+    private ServiceSteps steps = steps(service, (at, image) -> {});
 
-    @BeforeEach
-    void start() {
-        thread.start();
+    private ServiceSteps steps(ReplicatedService of, ServiceSteps.StateStore states) {
+        return new ServiceSteps(new ServiceRunner(of, Limits.defaults()), states, host);
     }
 
     @AfterEach
     void stop() throws InterruptedException {
-        thread.stop();
+        host.lanes.stop(steps::closeSnapshot);
         service.writeOn();
-        assertThat(thread.join(10_000)).isTrue();
+        assertThat(host.lanes.joinService(Patience.LIMIT.toMillis())).isTrue();
         assertThat(service.openViews()).isZero();
     }
 
     @Test
     void operationsExecuteWhileAViewIsWritten() {
-        thread.carryOut(execute(1), done::add);
-        thread.carryOut(snapshot(1), done::add);
-        thread.carryOut(execute(2), done::add);
+        steps.carryOut(execute(1), done::add);
+        steps.carryOut(snapshot(1), done::add);
+        steps.carryOut(execute(2), done::add);
         eventually().until(() -> done.contains(executed(2)));
         assertThat(done).containsExactly(executed(1), executed(2));
 
@@ -71,9 +72,9 @@ class ServiceThreadTest {
 
     @Test
     void theNextViewIsTakenOnceTheOneBeforeIsClosed() {
-        thread.carryOut(snapshot(1), done::add);
-        thread.carryOut(snapshot(2), done::add);
-        thread.carryOut(execute(3), done::add);
+        steps.carryOut(snapshot(1), done::add);
+        steps.carryOut(snapshot(2), done::add);
+        steps.carryOut(execute(3), done::add);
         eventually().until(() -> service.openViews() == 1);
         service.writeOn();
         eventually().until(() -> done.size() == 3);
@@ -84,8 +85,8 @@ class ServiceThreadTest {
 
     @Test
     void aStateIsInstalledOnceTheOldOneIsWritten() {
-        thread.carryOut(snapshot(1), done::add);
-        thread.carryOut(new Effect.InstallState(seq(4), image()), done::add);
+        steps.carryOut(snapshot(1), done::add);
+        steps.carryOut(new Effect.InstallState(seq(4), image()), done::add);
         eventually().until(() -> service.openViews() == 1);
         assertThat(service.restored()).isZero();
         service.writeOn();
@@ -102,12 +103,12 @@ class ServiceThreadTest {
             List<Long> seen = Collections.synchronizedList(new ArrayList<>());
             CompletableFuture<Void> queued = new CompletableFuture<>();
             CompletableFuture<Void> running = new CompletableFuture<>();
-            thread.carryOut(execute(0), event -> {
+            steps.carryOut(execute(0), event -> {
                 queued.join();
                 running.complete(null);
             });
             for (int at = 1; at <= 20_000; at++) {
-                thread.carryOut(
+                steps.carryOut(
                         execute(at),
                         event -> seen.add(
                                 ((Event.Executed) event).sequenceNumber().value()));
@@ -115,10 +116,10 @@ class ServiceThreadTest {
             queued.complete(null);
             running.join();
 
-            thread.dropWaiting();
+            steps.dropWaiting();
 
             CompletableFuture<Event> idle = new CompletableFuture<>();
-            thread.carryOut(execute(0), idle::complete);
+            steps.carryOut(execute(0), idle::complete);
             idle.join();
             assertThat(seen.stream().mapToLong(at -> at).max().orElse(0)).isEqualTo(seen.size());
         }
@@ -127,36 +128,27 @@ class ServiceThreadTest {
     @Test
     void statesAreKeptBeforeTheyAreReported() {
         List<String> order = new CopyOnWriteArrayList<>();
-        ServiceThread keeping =
-                new ServiceThread("keeping", new ServiceRunner(service, Limits.defaults()), into(order), failures::add);
-        keeping.start();
+        steps = steps(service, (at, image) -> order.add("keep " + at.value()));
         service.writeOn();
-        keeping.carryOut(snapshot(1), event -> order.add(event.getClass().getSimpleName()));
-        keeping.carryOut(
+        steps.carryOut(snapshot(1), event -> order.add(event.getClass().getSimpleName()));
+        steps.carryOut(
                 new Effect.InstallState(seq(4), image()),
                 event -> order.add(event.getClass().getSimpleName()));
         eventually().until(() -> order.size() == 4);
         assertThat(order).containsExactly("keep 1", "SnapshotTaken", "keep 4", "StateInstalled");
-        keeping.stop();
         assertThat(failures).isEmpty();
     }
 
     @Test
     void d4AStateThatCannotBeKeptIsNotReportedAndStopsTheReplica() {
-        ServiceThread failing = new ServiceThread(
-                "failing",
-                new ServiceRunner(service, Limits.defaults()),
-                (at, image) -> {
-                    throw new StoreException(StoreException.Reason.FAILED, "a test says so");
-                },
-                failures::add);
-        failing.start();
+        steps = steps(service, (at, image) -> {
+            throw new StoreException(StoreException.Reason.FAILED, "a test says so");
+        });
         service.writeOn();
-        failing.carryOut(snapshot(1), done::add);
+        steps.carryOut(snapshot(1), done::add);
         eventually().until(() -> failures.size() == 1);
         assertThat(failures.get(0)).hasMessage("a test says so");
         assertThat(done).isEmpty();
-        failing.stop();
     }
 
     /** A probe would have the slower replicas restarted again and again, and no quorum would ever finish. */
@@ -181,42 +173,33 @@ class ServiceThreadTest {
                 mayEnd.join();
             }
         };
-        ServiceThread migrating = new ServiceThread(
-                "migrating", new ServiceRunner(slow, Limits.defaults()), (at, image) -> {}, failures::add);
-        migrating.start();
-        migrating.carryOut(new Effect.Execute(seq(1), List.of(), OptionalInt.of(1)), done::add);
+        steps = steps(slow, (at, image) -> {});
+        steps.carryOut(new Effect.Execute(seq(1), List.of(), OptionalInt.of(1)), done::add);
         begun.join();
 
-        long busyNanos = migrating.busyNanos();
+        long busyNanos = steps.busyNanos();
 
         mayEnd.complete(null);
-        migrating.stop();
         assertThat(busyNanos).isZero();
-    }
-
-    /** Notes what is kept. */
-    private static ServiceThread.StateStore into(List<String> order) {
-        return (at, image) -> order.add("keep " + at.value());
     }
 
     @Test
     void aViewThatCannotBeWrittenStopsTheReplica() {
         service.failWriting();
         service.writeOn();
-        thread.carryOut(snapshot(1), done::add);
+        steps.carryOut(snapshot(1), done::add);
         eventually().until(() -> failures.size() == 1);
         assertThat(failures.get(0)).hasMessage("a test says so");
-        eventually().until(() -> service.openViews() == 0);
     }
 
     @Test
     void whatIsCutShortByStoppingIsNoFailure() throws InterruptedException {
-        thread.carryOut(snapshot(1), done::add);
-        thread.carryOut(snapshot(2), done::add);
-        thread.carryOut(new Effect.InstallState(seq(4), image()), done::add);
+        steps.carryOut(snapshot(1), done::add);
+        steps.carryOut(snapshot(2), done::add);
+        steps.carryOut(new Effect.InstallState(seq(4), image()), done::add);
         eventually().until(() -> service.openViews() == 1);
-        thread.stop();
-        assertThat(thread.join(30_000)).isTrue();
+        host.lanes.stop(steps::closeSnapshot);
+        assertThat(host.lanes.joinService(Patience.LIMIT.toMillis())).isTrue();
         assertThat(service.openViews()).isZero();
         assertThat(done).isEmpty();
         assertThat(failures).isEmpty();

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ClientDriverTest {
+class NettySessionTest {
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
     @AfterEach
@@ -40,7 +40,7 @@ class ClientDriverTest {
     @Test
     void whoeverWaitsIsToldOfAnyFailure() throws IOException {
         EventLoop loop = loops.next();
-        ClientDriver driver = new ClientDriver(loop, unableToSign(ClusterKeys.of(4, 1)), new Rejections("a test"));
+        NettySession driver = new NettySession(loop, unableToSign(ClusterKeys.of(4, 1)), new Rejections("a test"));
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         loop.execute(() -> driver.invoke(Bytes.EMPTY, result));
         assertFailed(result);

@@ -1,5 +1,6 @@
 package dev.quorate.transport.client;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
@@ -10,14 +11,14 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
-import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
-import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.driver.ClientDriver;
+import dev.quorate.core.driver.ClientHost;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.FetchBackup;
@@ -25,12 +26,8 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
-import dev.quorate.core.message.ProofReply;
-import dev.quorate.core.message.ReadReply;
-import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -59,19 +56,14 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Drives the state machine of one client. Everything happens on the client's event loop.
- *
- * <p>Whenever a connection opens, all requests in flight are sent over it, wherever they were sent before: a replica
- * that was not connected may have lost the request, and it may have executed it and found nobody to answer to. So the
- * first request of a new client does not wait for a retransmission.
- */
-final class ClientDriver {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientDriver.class);
+/** Hosts the {@link ClientDriver} of one client: its channels, and the futures of its calls. Everything happens on its event loop. */
+final class NettySession {
+    private static final Logger LOG = LoggerFactory.getLogger(NettySession.class);
     private static final long ASK_AGAIN_MILLIS = 100;
 
     private final EventLoop loop;
-    private ClientCore core;
+    private final ClientDriver driver;
+    private final ClientId id;
     private final Rejections rejections;
     private final Inspections inspections;
     private final FaultyPeers faulty = new FaultyPeers(System::nanoTime);
@@ -83,7 +75,6 @@ final class ClientDriver {
     /** Connections with unflushed frames. */
     private final Set<Connection> unflushed = new LinkedHashSet<>();
 
-    private final Map<ClientTimer, Future<?>> timers = new HashMap<>();
     private final OpenWatches watches = new OpenWatches();
     private final BackupAnswers backupAnswers = new BackupAnswers();
     private final AwaitedChanges changes = new AwaitedChanges();
@@ -92,6 +83,7 @@ final class ClientDriver {
     private final InvocationException overloaded = Failures.of(Reason.OVERLOADED);
 
     private Future<?> asking;
+    private Future<?> waking;
     private volatile Dialers dialers = Dialers.NONE;
     /** The configuration in force, as far as this client knows. */
     private volatile ClusterConfig cluster;
@@ -103,11 +95,12 @@ final class ClientDriver {
     /** The failure that callers get once the client is closed; empty while it is open. */
     private Optional<InvocationException> closed = Optional.empty();
 
-    ClientDriver(EventLoop loop, ClientCore core, Rejections rejections) {
+    NettySession(EventLoop loop, ClientCore core, Rejections rejections) {
         this.loop = loop;
-        this.core = core;
+        this.driver = new ClientDriver(core, new Channels());
+        this.id = core.id();
         this.rejections = rejections;
-        this.inspections = new Inspections(loop, core);
+        this.inspections = new Inspections(loop, driver::core);
     }
 
     /** Connects to the replicas, until the client is closed. On any thread, once. */
@@ -138,7 +131,7 @@ final class ClientDriver {
 
     /** A replica in a later epoch answers it with this epoch's HANDOVER. */
     private Verified<Inspect> anyQuestion() {
-        return core.sealer().seal(new Inspect(core.id(), 0));
+        return driver.core().sealer().seal(new Inspect(id, 0));
     }
 
     /** Polls all replicas while a change is awaited. */
@@ -146,31 +139,9 @@ final class ClientDriver {
         cancel(asking);
         if (closed.isEmpty() && changes.areAwaited(patience.period(Limit.CLIENT_TIMEOUT))) {
             Verified<Inspect> question = anyQuestion();
-            connections.values().forEach(connection -> send(connection, question));
+            connections.values().forEach(connection -> write(connection, question));
             asking = loop.schedule(() -> guard(this::askForEpoch), ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
         }
-    }
-
-    /** The client's epoch has ended: its session continues in the next one. */
-    private void follow(Handover handover) {
-        NextEpoch next = sides.nextEpoch(cluster, handover, patience);
-        cluster = next.cluster();
-        changes.began(handover.configuration(), cluster);
-        ClientCore fresh;
-        try {
-            fresh = sides.core(next);
-        } catch (ConfigException e) {
-            LOG.warn("{} closes: the cluster does not admit its key any more: {}", core.id(), e.getMessage());
-            close(Failures.notAdmitted());
-            return;
-        }
-        core = new ClientCore(core.id(), fresh.validator(), core.protocol(), fresh.sealer());
-        connections.clear();
-        inspections.follow(core);
-        handle(new ClientEvent.EpochBegan(next.own(), core.sealer()));
-        // Each counts as lost until its connection goes on. Otherwise requests would wait for one that is down.
-        cluster.replicas().forEach(replica -> handle(new ClientEvent.Disconnected(replica.id())));
-        dialers = sides.dialers(next.own(), dialers);
     }
 
     void invoke(Bytes operation, CompletableFuture<byte[]> result) {
@@ -207,7 +178,7 @@ final class ClientDriver {
 
     void fetchBackup(Epoch epoch, ReplicaId from, FetchBackup fetch) {
         if (epoch.equals(cluster.epoch())) {
-            guard(() -> send(connections.get(from), core.sealer().seal(fetch)));
+            guard(() -> write(connections.get(from), driver.core().sealer().seal(fetch)));
         }
     }
 
@@ -276,8 +247,8 @@ final class ClientDriver {
     private void close(InvocationException why) {
         closed = Optional.of(why);
         dialers.close();
-        timers.values().forEach(timer -> timer.cancel(false));
-        timers.clear();
+        driver.close();
+        cancel(waking);
         connections.values().forEach(Connection::close);
         inspections.close();
         // A copy: completing may have the application call this client again.
@@ -302,99 +273,55 @@ final class ClientDriver {
                 || !(connection.peer() instanceof Peer.OfReplica replica)) {
             return Optional.empty();
         }
-        ReplicaId id = replica.id();
-        Connection previous = connections.put(id, connection);
+        Connection previous = connections.put(replica.id(), connection);
         if (previous != null) {
             previous.close();
         }
-        sendUnderWay(id, connection);
+        sendUnderWay(replica.id(), connection);
         if (Epoch.isBefore(epoch.code(), connection.session())) {
             // An idle client has to follow, too: later, the key that it needs on the way may be gone.
-            guard(() -> send(connection, anyQuestion()));
+            guard(() -> write(connection, anyQuestion()));
         }
         return Optional.of(new Receiver() {
             private boolean repeated;
 
             @Override
             public void received(Bytes frame) {
-                if (epoch.equals(cluster.epoch())) {
-                    validate(frame, replica);
+                if (epoch.equals(cluster.epoch())
+                        && rejections.validate(() -> driver.validate(frame, replica), replica)
+                                instanceof Validation.Accepted accepted) {
+                    guard(() -> driver.take(accepted.message()));
                 }
             }
 
             @Override
             public void greeted(long its) {
                 // Once: a faulty replica could keep this client busy.
-                if (!repeated && its == epoch.code() && connections.get(id) == connection) {
+                if (!repeated && its == epoch.code() && connections.get(replica.id()) == connection) {
                     repeated = true;
-                    sendUnderWay(id, connection);
+                    sendUnderWay(replica.id(), connection);
                     connection.flush();
                 }
             }
 
             @Override
             public void closed() {
-                if (connections.remove(id, connection)) {
-                    handle(new ClientEvent.Disconnected(id));
+                if (connections.remove(replica.id(), connection)) {
+                    guard(() -> driver.disconnected(replica.id()));
                 }
             }
         });
     }
 
-    private void sendUnderWay(ReplicaId id, Connection connection) {
-        for (Verified<Request> request : core.protocol().inFlight()) {
-            connection.send(request.frame());
-        }
-        handle(new ClientEvent.Connected(id));
-        inspections.connected(id, connection);
+    private void sendUnderWay(ReplicaId replica, Connection connection) {
+        guard(() -> driver.connected(replica));
+        inspections.connected(replica, connection);
     }
 
-    private void validate(Bytes frame, Peer.OfReplica from) {
-        Validation validation;
-        try {
-            validation = core.validator().validate(frame, from);
-        } catch (Throwable e) {
-            // Errors too: whatever a replica managed to provoke, the client goes on with the others.
-            rejections.log(
-                    LOG.atError().setCause(e),
-                    from,
-                    "drops a message of {}, whose validation failed unexpectedly",
-                    from);
-            validation = new Validation.Rejected(RejectionReason.MALFORMED, "validation failed");
-        }
-        if (validation instanceof Validation.Rejected rejected) {
-            rejections.rejected(rejected.reason(), from, rejected.detail());
-        } else if (validation instanceof Validation.Accepted accepted) {
-            receive(accepted.message(), from);
-        }
-    }
-
-    private void receive(Verified<? extends Message> message, Peer.OfReplica from) {
-        if (message.message() instanceof Reply) {
-            handle(new ClientEvent.ReplyReceived(message.as(Reply.class)));
-        } else if (message.message() instanceof ReadReply) {
-            handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
-        } else if (message.message() instanceof ProofReply) {
-            handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
-        } else if (message.message() instanceof BackupPart part) {
-            backupAnswers.offer(part);
-        } else if (message.message() instanceof WatchReply) {
-            handle(new ClientEvent.WatchReplyReceived(message.as(WatchReply.class)));
-        } else if (message.message() instanceof Handover handover) {
-            guard(() -> follow(handover));
-        } else if (message.message() instanceof Inspection inspection) {
-            inspections.answered(inspection);
-        } else {
-            rejections.rejected(RejectionReason.NOT_PERMITTED, from, "a message that is not for clients");
-        }
-    }
-
-    // --- the state machine
+    // --- the driver
 
     private void handle(ClientEvent event) {
-        if (closed.isEmpty()) {
-            guard(() -> core.protocol().handle(event, System.nanoTime()).forEach(this::apply));
-        }
+        guard(() -> driver.handle(event));
     }
 
     /** A failed step leaves the session in an unknown state, so the client closes rather than keep callers waiting. */
@@ -404,50 +331,95 @@ final class ClientDriver {
             unflushed.forEach(Connection::flush);
             unflushed.clear();
         } catch (Throwable e) {
-            LOG.error("{} closes after an unexpected failure", core.id(), e);
+            LOG.error("{} closes after an unexpected failure", id, e);
             close(Failures.broken(e));
         }
     }
 
-    private void apply(ClientEffect effect) {
-        if (effect instanceof ClientEffect.Send send) {
-            send(connections.get(send.to()), send.message());
-        } else if (effect instanceof ClientEffect.SendToAll send) {
-            connections.values().forEach(connection -> send(connection, send.message()));
-        } else if (effect instanceof ClientEffect.StartTimer start) {
-            long nanos = start.delay().toNanos();
-            cancel(timers.put(start.timer(), loop.schedule(() -> fired(start.timer()), nanos, TimeUnit.NANOSECONDS)));
-        } else if (effect instanceof ClientEffect.StopTimer stop) {
-            cancel(timers.remove(stop.timer()));
-        } else if (effect instanceof ClientEffect.Complete complete) {
-            complete(complete.ticket(), complete.result());
-        } else if (effect instanceof ClientEffect.Watched watched) {
-            watches.take(watched.ticket()).ifPresent(watch -> watch.complete(watched.changes()));
-        } else if (effect instanceof ClientEffect.Fail fail) {
-            fail(fail.ticket(), fail.reason());
-        } else if (effect instanceof ClientEffect.Contradicted lie) {
-            onContradicted(lie.replica());
+    /** What the driver runs on. */
+    private final class Channels implements ClientHost {
+        /** The configuration of the epoch that is being entered, with this client's own timeouts. */
+        private ClusterConfig entering;
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public void wakeAt(long nanos) {
+            cancel(waking);
+            waking = loop.schedule(() -> guard(driver::fireTimers), nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public void send(ReplicaId to, Verified<? extends ClientMessage> message) {
+            write(connections.get(to), message);
+        }
+
+        @Override
+        public void sendToAll(Verified<? extends ClientMessage> message) {
+            connections.values().forEach(connection -> write(connection, message));
+        }
+
+        @Override
+        public void deliver(ClientEffect outcome) {
+            if (outcome instanceof ClientEffect.Complete complete) {
+                complete(complete.ticket(), complete.result());
+            } else if (outcome instanceof ClientEffect.Watched watched) {
+                watches.take(watched.ticket()).ifPresent(watch -> watch.complete(watched.changes()));
+            } else if (outcome instanceof ClientEffect.Fail fail) {
+                fail(fail.ticket(), fail.reason());
+            } else if (outcome instanceof ClientEffect.Contradicted lie) {
+                onContradicted(lie.replica());
+            }
+        }
+
+        @Override
+        public void answered(Verified<? extends Message> answer) {
+            if (answer.message() instanceof BackupPart part) {
+                backupAnswers.offer(part);
+            } else if (answer.message() instanceof Inspection inspection) {
+                inspections.answered(inspection);
+            }
+        }
+
+        @Override
+        public Optional<Next> leave(Verified<Handover> handover) {
+            NextEpoch next = sides.nextEpoch(cluster, handover.message(), patience);
+            cluster = next.cluster();
+            entering = next.own();
+            changes.began(handover.message().configuration(), cluster);
+            try {
+                ClientCore core = sides.core(next);
+                connections.clear();
+                inspections.leaveEpoch();
+                return Optional.of(new Next(entering, core));
+            } catch (ConfigException e) {
+                LOG.warn("{} closes: the cluster does not admit its key any more: {}", id, e.getMessage());
+                close(Failures.notAdmitted());
+                return Optional.empty();
+            }
+        }
+
+        @Override
+        public void connect() {
+            if (closed.isEmpty()) {
+                dialers = sides.dialers(entering, dialers);
+            }
         }
     }
 
     void onContradicted(ReplicaId replica) {
         if (cluster.hasReplica(replica.value()) && faulty.caught(replica, cluster) > 0) {
-            LOG.warn(
-                    "{}: {} is faulty: its answer differs from the one that enough others vouch for",
-                    core.id(),
-                    replica);
+            LOG.warn("{}: {} is faulty: its answer differs from the one that enough others vouch for", id, replica);
         }
     }
 
-    private void send(Connection connection, Verified<? extends ClientMessage> message) {
+    private void write(Connection connection, Verified<? extends ClientMessage> message) {
         if (connection != null && connection.send(message.frame())) {
             unflushed.add(connection);
         }
-    }
-
-    private void fired(ClientTimer timer) {
-        timers.remove(timer);
-        handle(new ClientEvent.TimerFired(timer));
     }
 
     private static void cancel(Future<?> timer) {

@@ -1,0 +1,141 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.ProofReply;
+import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.WatchReply;
+import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Runs one session of a client on a {@link ClientHost}, through all epochs. For one thread. If a method throws, the session is in an
+ * unknown state, and the host has to {@link #close} it.
+ */
+public final class ClientDriver {
+    private final ClientHost host;
+    private final TimerQueue<ClientTimer> timers = new TimerQueue<>();
+    private ClientCore core;
+    /** When the host will fire the timers; empty if it was not asked to. */
+    private OptionalLong wakeNanos = OptionalLong.empty();
+
+    private boolean isClosed;
+
+    public ClientDriver(ClientCore core, ClientHost host) {
+        this.core = core;
+        this.host = host;
+    }
+
+    /** Its parts in the epoch that it is in. */
+    public ClientCore core() {
+        return core;
+    }
+
+    /**
+     * A channel has opened. All requests in flight are sent over it, wherever they were sent before: the replica may have lost them, or
+     * executed them and found nobody to answer. So the first request of a new client does not wait for a retransmission.
+     */
+    public void connected(ReplicaId replica) {
+        if (!isClosed) {
+            core.protocol().inFlight().forEach(request -> host.send(replica, request));
+            handle(new ClientEvent.Connected(replica));
+        }
+    }
+
+    public void disconnected(ReplicaId replica) {
+        handle(new ClientEvent.Disconnected(replica));
+    }
+
+    /** Validates a frame of a replica. What is accepted goes to {@link #take}; it may serve all sessions of this client. */
+    public Validation validate(Bytes frame, Peer from) {
+        Validation validation = core.validator().validate(frame, from);
+        return validation instanceof Validation.Accepted accepted
+                        && !accepted.message().message().type().isForClients()
+                ? new Validation.Rejected(RejectionReason.NOT_PERMITTED, "a message that is not for clients")
+                : validation;
+    }
+
+    /** A valid message has arrived. */
+    public void take(Verified<? extends Message> message) {
+        switch (message.message().type()) {
+            case REPLY -> handle(new ClientEvent.ReplyReceived(message.as(Reply.class)));
+            case READ_REPLY -> handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
+            case PROOF_REPLY -> handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
+            case WATCH_REPLY -> handle(new ClientEvent.WatchReplyReceived(message.as(WatchReply.class)));
+            case HANDOVER -> host.leave(message.as(Handover.class)).ifPresentOrElse(this::enter, this::close);
+            default -> host.answered(message);
+        }
+    }
+
+    private void enter(ClientHost.Next next) {
+        core = new ClientCore(
+                core.id(), next.core().validator(), core.protocol(), next.core().sealer());
+        handle(new ClientEvent.EpochBegan(next.config(), core.sealer()));
+        // Otherwise requests would wait for a replica that is down.
+        next.config().replicas().forEach(replica -> disconnected(replica.id()));
+        host.connect();
+    }
+
+    /** The time of {@link ClientHost#wakeAt} has come. */
+    public void fireTimers() {
+        wakeNanos = OptionalLong.empty();
+        long now = host.nanoTime();
+        for (Optional<ClientTimer> due = timers.pollDue(now); due.isPresent(); due = timers.pollDue(now)) {
+            handle(new ClientEvent.TimerFired(due.get()));
+        }
+        planWake();
+    }
+
+    /** Has the protocol handle an event, such as an invocation, and carries out its effects. */
+    public void handle(ClientEvent event) {
+        if (!isClosed) {
+            List<ClientEffect> effects = core.protocol().handle(event, host.nanoTime());
+            host.handled(event, effects);
+            effects.forEach(this::carryOut);
+            planWake();
+        }
+    }
+
+    private void carryOut(ClientEffect effect) {
+        if (effect instanceof ClientEffect.Send send) {
+            host.send(send.to(), send.message());
+        } else if (effect instanceof ClientEffect.SendToAll send) {
+            host.sendToAll(send.message());
+        } else if (effect instanceof ClientEffect.StartTimer start) {
+            timers.start(start.timer(), host.nanoTime() + start.delay().toNanos());
+        } else if (effect instanceof ClientEffect.StopTimer stop) {
+            timers.stop(stop.timer());
+        } else {
+            host.deliver(effect);
+        }
+    }
+
+    /** Only an earlier time is asked for: most timers are stopped long before they are due. */
+    private void planWake() {
+        if (!isClosed && !timers.isEmpty()) {
+            long now = host.nanoTime();
+            long due = now + timers.nanosToNext(now, Long.MAX_VALUE);
+            if (wakeNanos.isEmpty() || due - wakeNanos.getAsLong() < 0) {
+                wakeNanos = OptionalLong.of(due);
+                host.wakeAt(due);
+            }
+        }
+    }
+
+    /** The protocol gets no further event. */
+    public void close() {
+        isClosed = true;
+    }
+}

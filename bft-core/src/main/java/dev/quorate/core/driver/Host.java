@@ -1,0 +1,66 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+
+/**
+ * What a {@link ReplicaDriver} needs from its machine: time, threads and channels. Methods are called from the rounds, unless they
+ * say otherwise.
+ */
+public interface Host {
+    /** The default of {@link #longestRound}. */
+    int LONGEST_ROUND = 256;
+
+    /** The work of a {@link Job}. */
+    @FunctionalInterface
+    interface Step {
+        /** Returns how the driver goes on. */
+        Runnable perform() throws IOException;
+    }
+
+    /** A monotonic clock with any origin. On any thread. */
+    long nanoTime();
+
+    /** Milliseconds since 1970. */
+    long wallClockMillis();
+
+    /** At least 16 bytes that nobody else can guess, and others at each call. */
+    Bytes secret();
+
+    /** A round may be due earlier than {@link ReplicaDriver#nextDueNanos} has said. On any thread, and it must not block. */
+    void wake();
+
+    /**
+     * Performs a step on the job's lane, and then runs what it returns. Either may happen at once or later. A lane gets its next job
+     * only after that. If a step throws, the host has to {@linkplain ReplicaDriver#end end} the driver. On any lane.
+     */
+    void run(Job job, Step step);
+
+    /** An epoch begins: connects to its members. Their frames go to the {@linkplain Rounds#inbox inboxes} of {@code rounds}. */
+    Network enter(Rounds rounds) throws IOException;
+
+    /** The protocol tells its operator something. */
+    void report(Notice notice);
+
+    /** The replica has found its own state wrong, and the driver ends. */
+    void halted(String reason);
+
+    /** The replica is no member of the next epoch, and the driver has ended. */
+    void removed();
+
+    /** How many events a round takes at most from replicas and lanes. It takes half as many from clients. */
+    default int longestRound() {
+        return LONGEST_ROUND;
+    }
+
+    /**
+     * A lane is about to hand a result to the rounds. A host whose lanes are threads lets it wait while too many bytes are under way.
+     *
+     * @return runs once the result has been handled or dropped
+     */
+    default Runnable admit(Event result) {
+        return () -> {};
+    }
+}

@@ -1,0 +1,79 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.Epoch;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.runtime.Handovers;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.util.concurrent.TimeUnit;
+
+/** Takes the frames that one channel brings in one epoch. For one thread at a time, which may be any. */
+public final class Inbox {
+    private static final long TELL_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** An authenticated channel to a replica or a client. */
+    public interface Channel {
+        /** Who is at its other end, by the ids of the epoch. */
+        Peer peer();
+
+        /** Sends a frame back at once. On the thread of the inbox, or from the rounds. */
+        void answer(Bytes frame);
+
+        /** The protocol has handled a message that came over this channel. */
+        default void handled(Verified<? extends Message> message) {}
+    }
+
+    private final Rounds rounds;
+    private final Host host;
+    private final Channel channel;
+
+    /** The end of an epoch of which the peer was told last, and when; null if it never was. */
+    private volatile Handovers.Ended told;
+
+    private volatile long toldNanos;
+
+    Inbox(Rounds rounds, Host host, Channel channel) {
+        this.rounds = rounds;
+        this.host = host;
+        this.channel = channel;
+    }
+
+    /** Validates a frame, and queues its message. It does not {@linkplain Host#wake wake} the host, which knows that it has called. */
+    public Validation receive(Bytes frame) {
+        Validation validation = screen(frame, rounds.epoch().core().validator().validate(frame, channel.peer()));
+        if (validation instanceof Validation.Accepted accepted) {
+            add(accepted.message());
+        }
+        return validation;
+    }
+
+    /** The second step of {@link #receive}: refuses what is meant for clients, and answers a peer that is in an earlier epoch. */
+    public Validation screen(Bytes frame, Validation validation) {
+        if (validation instanceof Validation.Accepted accepted
+                && !accepted.message().message().type().isForReplicas()) {
+            return new Validation.Rejected(RejectionReason.NOT_PERMITTED, "a message that is not for replicas");
+        }
+        if (validation instanceof Validation.Rejected rejected && rejected.reason() == RejectionReason.WRONG_EPOCH) {
+            rounds.epoch().membership().handovers().endOf(frame).ifPresent(this::tell);
+        }
+        return validation;
+    }
+
+    /** The last step of {@link #receive}. */
+    public void add(Verified<? extends Message> message) {
+        rounds.add(new Work.Received(message, channel), channel.peer() instanceof Peer.OfReplica);
+    }
+
+    /** At a limited rate. But a peer that has been away for long follows from epoch to epoch, and is told of each at once. */
+    private void tell(Handovers.Ended ended) {
+        long now = host.nanoTime();
+        if (told == null || now - toldNanos >= TELL_AGAIN_NANOS || Epoch.isBefore(told.epoch(), ended.epoch())) {
+            told = ended;
+            toldNanos = now;
+            channel.answer(ended.frame());
+        }
+    }
+}

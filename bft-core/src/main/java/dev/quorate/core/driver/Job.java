@@ -1,0 +1,58 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.ConfigException;
+
+/** The kinds of work that may block, and that a driver therefore gives to its {@link Host}. */
+public enum Job {
+    /** Appends records to the store and syncs them, or discards old ones. */
+    WRITE_LOG(Lane.ROUNDS),
+    /** Begins a generation of the USIG. */
+    RENEW_USIG(Lane.ROUNDS),
+    /** Stores the next epoch, and connects to its members. It throws a {@link ConfigException} if the replica is unfit for that. */
+    ENTER_EPOCH(Lane.ROUNDS),
+    /** Has the service execute, read, predict or judge. */
+    CALL(Lane.SERVICE),
+    INSTALL_STATE(Lane.SERVICE),
+    KEEP_INSTALLED_STATE(Lane.SERVICE),
+    TAKE_SNAPSHOT(Lane.SERVICE),
+    /** Makes the map of a snapshot durable. */
+    STORE_MAP(Lane.SNAPSHOT),
+    WRITE_SNAPSHOT(Lane.SNAPSHOT),
+    KEEP_SNAPSHOT(Lane.SNAPSHOT),
+    CLOSE_SNAPSHOT(Lane.SERVICE),
+    /** Imports, releases or scrubs nodes of the map. */
+    CHANGE_MAP(Lane.SNAPSHOT),
+    /** Reads nodes for a peer, a backup or a proof. */
+    READ_MAP(Lane.MAP_READS),
+    /** Has the USIG make a UI. */
+    CERTIFY(Lane.USIG);
+
+    /** Where a job runs. Lanes may run side by side. */
+    public enum Lane {
+        /** The thread that runs the round. */
+        ROUNDS,
+        /** The one thread that calls the service. */
+        SERVICE,
+        SNAPSHOT,
+        MAP_READS,
+        USIG
+    }
+
+    private final Lane lane;
+
+    Job(Lane lane) {
+        this.lane = lane;
+    }
+
+    public Lane lane() {
+        return lane;
+    }
+
+    /** Whether its step runs none of the service's code, but only uses the store or the map's engine. */
+    public boolean usesStore() {
+        return switch (this) {
+            case WRITE_LOG, KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP -> true;
+            default -> false;
+        };
+    }
+}

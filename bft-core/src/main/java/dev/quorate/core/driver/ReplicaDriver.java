@@ -1,0 +1,181 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.smr.Effect;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs a replica on a {@link Host}, through all its epochs. The host calls {@link #connect} and {@link #begin}, and then
+ * {@link #runRound} whenever there is {@linkplain #hasWork work} or a round is {@linkplain #nextDueNanos due}.
+ *
+ * <p>Those methods are <i>for the rounds</i>: for one thread at a time, which need not always be the same. If one of them throws,
+ * the host has to {@link #end} the driver.
+ */
+public final class ReplicaDriver {
+    private final ReplicaLifecycle lifecycle;
+    private final Host host;
+    private final ReplicaObserver observer;
+    private final ServiceSteps service;
+    private final UsigSteps usig;
+    private final HealthMonitor health;
+
+    /** Null until it has connected. */
+    private volatile Rounds rounds;
+
+    private volatile boolean isStopping;
+    private volatile boolean hasEnded;
+
+    /** The host closes the lifecycle, once the driver has ended and its lanes are idle. */
+    public ReplicaDriver(ReplicaLifecycle lifecycle, Host host, ReplicaObserver observer) {
+        this(
+                lifecycle,
+                host,
+                observer,
+                new ServiceSteps(lifecycle.current().core().service(), lifecycle::keep, host));
+    }
+
+    /** The same with steps that a simulation watches, or a test plays. */
+    public ReplicaDriver(ReplicaLifecycle lifecycle, Host host, ReplicaObserver observer, ServiceSteps service) {
+        this.lifecycle = lifecycle;
+        this.host = host;
+        this.observer = observer;
+        this.service = service;
+        this.usig = new UsigSteps(lifecycle, host);
+        this.health = new HealthMonitor(
+                lifecycle.membership().config(),
+                host::nanoTime,
+                this::isRunning,
+                service::busyNanos,
+                usig::overdueNanos);
+    }
+
+    // --- for the rounds
+
+    /** Has the host {@linkplain Host#enter enter} the epoch that the replica is in. What arrives waits for {@link #begin}. */
+    public void connect() throws IOException {
+        health.judge().enter(lifecycle.membership().config());
+        service.dropWaiting();
+        Rounds next = new Rounds(this);
+        next.connect();
+        rounds = next;
+        if (hasEnded) {
+            next.drop(); // Whoever ended the driver meanwhile has seen the epoch before.
+        }
+    }
+
+    /** Starts the protocol with what the replica remembers. */
+    public void begin() {
+        rounds.begin();
+    }
+
+    /** Does nothing while the round before waits for the store. */
+    public void runRound() {
+        handleWork();
+        applyEffects();
+    }
+
+    /** The first half of a round. It never blocks. */
+    public void handleWork() {
+        if (isRunning()) {
+            rounds.handleWork();
+        }
+    }
+
+    /** Whether {@link #applyEffects} may block. */
+    public boolean effectsMayBlock() {
+        return rounds.effectsMayBlock();
+    }
+
+    /** The second half of a round. If that ends the epoch, the driver connects and begins again. */
+    public void applyEffects() {
+        rounds.applyEffects();
+    }
+
+    /** When the next round is due if no work comes, by {@link Host#nanoTime}. */
+    public long nextDueNanos() {
+        return rounds.nextDueNanos();
+    }
+
+    void nextEpoch(Effect.EndEpoch end) {
+        if (!isRunning()) {
+            return;
+        }
+        host.run(Job.ENTER_EPOCH, () -> {
+            if (!lifecycle.nextEpoch(end)) {
+                end();
+                return host::removed;
+            }
+            connect();
+            return this::begin;
+        });
+    }
+
+    // --- on any thread
+
+    /** Whether a round would find something to do besides its timers. */
+    public boolean hasWork() {
+        Rounds current = rounds;
+        return current != null && current.hasWork();
+    }
+
+    /** Where the replica stands. It completes in the next round, or when the driver ends. */
+    public CompletableFuture<ReplicaStatus> status() {
+        return rounds.status();
+    }
+
+    /** Where it stood a moment ago, unless its rounds are blocked. */
+    public ReplicaStatus recentStatus() {
+        return rounds.recentStatus();
+    }
+
+    public HealthMonitor health() {
+        return health;
+    }
+
+    public ServiceSteps service() {
+        return service;
+    }
+
+    public UsigSteps usig() {
+        return usig;
+    }
+
+    public boolean isRunning() {
+        return !isStopping && !hasEnded;
+    }
+
+    /** No further round or epoch begins. The round that has begun may still apply its effects. */
+    public void stop() {
+        isStopping = true;
+        host.wake();
+    }
+
+    /** No further effect is applied, as after a crash. */
+    public void end() {
+        hasEnded = true;
+        Optional.ofNullable(rounds).ifPresent(Rounds::drop);
+        stop();
+    }
+
+    // --- for its parts
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    ReplicaLifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    Host host() {
+        return host;
+    }
+
+    ReplicaObserver observer() {
+        return observer;
+    }
+}

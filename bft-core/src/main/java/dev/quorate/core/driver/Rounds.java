@@ -1,0 +1,310 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.message.Inspect;
+import dev.quorate.core.message.Inspection;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ReplicaProtocol;
+import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Verified;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the protocol of one epoch in rounds. It has queues and timers of its own, so nothing that was meant for one epoch reaches the
+ * protocol of the next. Its public methods are thread-safe; the others are for the rounds, unless they say otherwise.
+ *
+ * <p>A round takes the waiting events, has the protocol handle each, and then applies the effects of all of them together: one sync,
+ * one flush. Load, not a timer, forms the groups. What other replicas sent goes before what clients sent, but clients get their turn
+ * in each round.
+ */
+public final class Rounds {
+    private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long STATUS_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final ReplicaDriver driver;
+    private final Host host;
+    private final ReplicaLifecycle.Current epoch;
+    private final ReplicaProtocol protocol;
+
+    // The host bounds the messages. Of everything else there is a constant number at a time.
+    private final Queue<Work> urgent = new ConcurrentLinkedQueue<>();
+    private final Queue<Work> normal = new ConcurrentLinkedQueue<>();
+
+    private final TimerQueue<TimerId> timers = new TimerQueue<>();
+    private final List<Runnable> whenApplied = new ArrayList<>();
+    private Network network;
+    private EffectApplier applier;
+    /** Whether the protocol knows what time it is in this round. */
+    private boolean clockIsRead;
+
+    private long roundNanos;
+    private long lastStatusNanos;
+    private volatile ProtocolStatus lastStatus;
+    /** Whether a round waits for the store, although the call that began it has returned. */
+    private volatile boolean isWaiting;
+
+    private volatile boolean isOver;
+
+    Rounds(ReplicaDriver driver) {
+        this.driver = driver;
+        this.host = driver.host();
+        this.epoch = driver.lifecycle().current();
+        this.protocol = epoch.core().protocol();
+        this.lastStatus = protocol.status();
+        this.roundNanos = host.nanoTime();
+        this.lastStatusNanos = roundNanos;
+    }
+
+    // --- on any thread
+
+    /** The epoch's members, and this replica's parts in it. */
+    public ReplicaLifecycle.Current epoch() {
+        return epoch;
+    }
+
+    /** Where the frames of a channel go. */
+    public Inbox inbox(Inbox.Channel channel) {
+        return new Inbox(this, host, channel);
+    }
+
+    /** Has a round handle an event, such as the loss of a channel. */
+    public void post(Event event) {
+        post(new Work.Happened(event, () -> {}));
+    }
+
+    /** The same for what the service has done. */
+    void postResult(Event result) {
+        post(new Work.Happened(result, host.admit(result)));
+    }
+
+    /** Completes in the next round, or when there will be none. */
+    CompletableFuture<ReplicaStatus> status() {
+        CompletableFuture<ProtocolStatus> answer = new CompletableFuture<>();
+        post(new Work.Query(answer));
+        return answer.thenApply(this::describe);
+    }
+
+    ReplicaStatus recentStatus() {
+        return describe(lastStatus);
+    }
+
+    private void post(Work work) {
+        add(work, true);
+        host.wake();
+    }
+
+    void add(Work work, boolean beforeClients) {
+        (beforeClients ? urgent : normal).add(work);
+        if (isOver) {
+            drop();
+        }
+    }
+
+    boolean hasWork() {
+        return !isWaiting && !(urgent.isEmpty() && normal.isEmpty());
+    }
+
+    /** There will be no more rounds: drops all work, so that nobody waits for it. */
+    void drop() {
+        isOver = true;
+        normal.clear();
+        for (Work work = urgent.poll(); work != null; work = urgent.poll()) {
+            if (work instanceof Work.Query query) {
+                query.answer().complete(lastStatus);
+            } else if (work instanceof Work.Happened happened) {
+                happened.done().run();
+            }
+        }
+    }
+
+    private ReplicaStatus describe(ProtocolStatus status) {
+        Network.Figures figures = network.figures();
+        return new ReplicaStatus(
+                epoch.core().id(),
+                status.view(),
+                status.primary(),
+                status.ordered(),
+                status.executed(),
+                status.stable(),
+                status.pendingRequests(),
+                figures.connectedReplicas(),
+                figures.connectedClients(),
+                figures.rejectedMessages(),
+                figures.surplusMessages(),
+                status.rejoining(),
+                driver.lifecycle().durability(),
+                figures.faulty(),
+                figures.fetchingState(),
+                epoch.core().service().maps().statistics(),
+                epoch.membership().config().epoch().code(),
+                driver.lifecycle().supportedVersions(),
+                driver.health().health(),
+                driver.health().workingPeers());
+    }
+
+    // --- a round
+
+    void connect() throws IOException {
+        network = host.enter(this);
+        applier = new EffectApplier(driver, this, network, timers);
+    }
+
+    /** The first round. No variable keeps its first event, which may hold whole states. */
+    void begin() {
+        give(driver.lifecycle().takeFirstEvent());
+        give(new Event.Started(host.secret()));
+        applyEffects();
+    }
+
+    /** The first half of a round. It never blocks. */
+    void handleWork() {
+        if (isWaiting) {
+            return;
+        }
+        clockIsRead = false;
+        roundNanos = host.nanoTime();
+        int most = host.longestRound();
+        boolean isBusy = takeFrom(urgent, most);
+        isBusy |= takeFrom(normal, Math.max(1, most / 2));
+        isBusy |= fireTimers();
+        if (isBusy) {
+            // At the end of each round, even if something came meanwhile: under load it always does.
+            handle(new Event.Drained(host.wallClockMillis()));
+        }
+    }
+
+    /** Returns whether there was any work. */
+    private boolean takeFrom(Queue<Work> queue, int most) {
+        int taken = 0;
+        for (Work work = queue.poll(); work != null; work = queue.poll()) {
+            take(work);
+            if (++taken == most || applier.mustApply()) {
+                break;
+            }
+        }
+        return taken > 0;
+    }
+
+    private void take(Work work) {
+        if (work instanceof Work.Received received) {
+            take(received.message(), received.source());
+        } else if (work instanceof Work.Happened happened) {
+            if (happened.event() instanceof Event.PeerDisconnected lost) {
+                driver.health().judge().lost(lost.peer(), roundNanos);
+            }
+            whenApplied.add(happened.done());
+            handle(happened.event());
+        } else if (work instanceof Work.Query query) {
+            updateStatus();
+            query.answer().complete(lastStatus);
+        }
+    }
+
+    private void take(Verified<? extends Message> message, Inbox.Channel source) {
+        if (message.message() instanceof Inspect inspect) {
+            updateStatus();
+            ReplicaCore core = epoch.core();
+            Inspection inspection = new Inspection(core.id(), inspect.nonce(), recentStatus(), inspect.figures());
+            source.answer(core.sealer().seal(inspection).frame());
+        } else {
+            if (source.peer() instanceof Peer.OfReplica peer) {
+                driver.health().judge().heard(peer.id(), message.message(), roundNanos);
+            }
+            handle(new Event.Received(message));
+        }
+        source.handled(message);
+    }
+
+    private boolean fireTimers() {
+        boolean fired = false;
+        long now = host.nanoTime();
+        for (Optional<TimerId> due = timers.pollDue(now); due.isPresent(); due = timers.pollDue(now)) {
+            handle(new Event.TimerFired(due.get()));
+            fired = true;
+        }
+        return fired;
+    }
+
+    private void handle(Event event) {
+        if (!clockIsRead) {
+            clockIsRead = true;
+            give(new Event.ClockRead(host.wallClockMillis()));
+        }
+        give(event);
+    }
+
+    /** Has the protocol handle an event. Its effects wait for {@link #applyEffects}. */
+    void give(Event event) {
+        if (!driver.hasEnded()) {
+            List<Effect> wanted = protocol.handle(event);
+            driver.observer().handled(epoch.core().id(), event);
+            applier.add(wanted);
+        }
+    }
+
+    /** Whether {@link #applyEffects} may block. */
+    boolean effectsMayBlock() {
+        return applier.mayBlock();
+    }
+
+    /** The second half of a round. */
+    void applyEffects() {
+        if (!isWaiting) {
+            applier.apply();
+            isWaiting = !applier.isDone();
+            if (!isWaiting) {
+                endRound();
+            }
+        }
+    }
+
+    /** The store has finished a job, and the effects behind it have been applied as far as possible. */
+    void onStored() {
+        if (isWaiting && applier.isDone()) {
+            isWaiting = false;
+            endRound();
+            host.wake();
+        }
+    }
+
+    private void endRound() {
+        if (driver.hasEnded()) {
+            return;
+        }
+        network.flush();
+        whenApplied.forEach(Runnable::run);
+        whenApplied.clear();
+        if (roundNanos - lastStatusNanos > STATUS_PERIOD_NANOS) {
+            updateStatus();
+        }
+        applier.takeEnd().ifPresent(end -> {
+            network.end();
+            drop();
+            driver.nextEpoch(end);
+        });
+    }
+
+    long nextDueNanos() {
+        long now = host.nanoTime();
+        return now + (isWaiting ? LONGEST_WAIT_NANOS : timers.nanosToNext(now, LONGEST_WAIT_NANOS));
+    }
+
+    private void updateStatus() {
+        lastStatusNanos = host.nanoTime();
+        lastStatus = protocol.status();
+        driver.health().update(lastStatus, protocol.hasDiverged(), lastStatusNanos);
+    }
+}

@@ -1,0 +1,231 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.MapDamagedException;
+import dev.quorate.core.service.ServiceRunner;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.storage.StoreException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * Turns the effects for the service into {@linkplain Job jobs}. The service executes, reads and takes snapshots in the order of the
+ * protocol. A snapshot is written on another lane, while the service goes on. But only one is open at a time, so a service that cannot
+ * write its state within a checkpoint interval slows its replica down.
+ *
+ * <p>The snapshot's lane also does all other work that changes the map's engine, and a third lane reads that for others. Thread-safe.
+ * Tests subclass it to play the service.
+ */
+public class ServiceSteps {
+    /** Keeps the service's states. */
+    @FunctionalInterface
+    public interface StateStore {
+        /** Returns when the state is durable. */
+        void keep(SequenceNumber at, StateImage image) throws StoreException;
+    }
+
+    private final ServiceRunner service;
+    private final StateStore states;
+    private final Host host;
+
+    // The protocol bounds them: it executes no further than its window, and admits few reads.
+    private final TaskQueue calls = new TaskQueue();
+    private final TaskQueue mapWrites = new TaskQueue();
+    private final TaskQueue mapReads = new TaskQueue();
+
+    /** Null if there is none. For the tasks in {@link #calls}. */
+    private volatile OpenSnapshot open;
+    /** When the current call began; empty if there is none, or if it installs or migrates a state, which may take any time. */
+    private volatile OptionalLong callBeganNanos = OptionalLong.empty();
+
+    public ServiceSteps(ServiceRunner service, StateStore states, Host host) {
+        this.service = service;
+        this.states = states;
+        this.host = host;
+    }
+
+    /**
+     * Has the service do something, after all earlier work of its lane.
+     *
+     * @param done gets what the service did
+     */
+    public void carryOut(Effect.ForService effect, Consumer<Event> done) {
+        if (effect instanceof Effect.ReadsMap work) {
+            mapReads.add(ended -> runOnMap(Job.READ_MAP, work, done, ended));
+        } else if (effect instanceof Effect.ForMap work) {
+            mapWrites.add(ended -> runOnMap(Job.CHANGE_MAP, work, done, ended));
+        } else if (effect instanceof Effect.TakeSnapshot snapshot) {
+            addCall(ended -> afterSnapshot(() -> takeSnapshot(snapshot, done, ended)));
+        } else if (effect instanceof Effect.InstallState install) {
+            addCall(ended -> afterSnapshot(() -> install(install, thenEnd(done, ended))));
+        } else {
+            addCall(ended -> call(effect, done, ended));
+        }
+    }
+
+    /** An epoch has ended, and its calls that have not begun are not needed. The next one begins by installing a state. */
+    public void dropWaiting() {
+        calls.dropWaiting();
+    }
+
+    /** How long the service has been in its current call. */
+    public long busyNanos() {
+        OptionalLong began = callBeganNanos;
+        return began.isPresent() ? host.nanoTime() - began.getAsLong() : 0;
+    }
+
+    /** Closes the open snapshot, if there is one. A host calls this last, on the service's lane, when that of snapshots has ended. */
+    public void closeSnapshot() {
+        OpenSnapshot last = open;
+        open = null;
+        if (last != null) {
+            last.snapshot.close();
+        }
+    }
+
+    private void addCall(TaskQueue.Task task) {
+        calls.add(ended -> {
+            callBeganNanos = OptionalLong.of(host.nanoTime());
+            task.begin(() -> {
+                callBeganNanos = OptionalLong.empty();
+                ended.run();
+            });
+        });
+    }
+
+    private static Consumer<Event> thenEnd(Consumer<Event> done, Runnable ended) {
+        return done.andThen(answered -> ended.run());
+    }
+
+    private void runOnMap(Job job, Effect.ForMap work, Consumer<Event> done, Runnable ended) {
+        host.run(job, () -> {
+            Optional<Event> answer = service.maps().run(work);
+            return () -> {
+                answer.ifPresent(done);
+                ended.run();
+            };
+        });
+    }
+
+    private void call(Effect.ForService effect, Consumer<Event> done, Runnable ended) {
+        if (effect instanceof Effect.Execute batch && batch.migration().isPresent()) {
+            callBeganNanos = OptionalLong.empty();
+        }
+        host.run(Job.CALL, () -> {
+            Event answer = service.call(effect, done);
+            return () -> thenEnd(done, ended).accept(answer);
+        });
+    }
+
+    private void install(Effect.InstallState effect, Consumer<Event> done) {
+        callBeganNanos = OptionalLong.empty();
+        host.run(Job.INSTALL_STATE, () -> {
+            try {
+                Event installed = service.install(effect);
+                return () -> keep(
+                        Job.KEEP_INSTALLED_STATE,
+                        effect.sequenceNumber(),
+                        effect.image(),
+                        () -> done.accept(installed));
+            } catch (MapDamagedException e) {
+                return () -> done.accept(new Event.StateNotInstalled(e.getMessage()));
+            }
+        });
+    }
+
+    private void keep(Job job, SequenceNumber at, StateImage image, Runnable then) {
+        host.run(job, () -> {
+            states.keep(at, image);
+            return then;
+        });
+    }
+
+    private void takeSnapshot(Effect.TakeSnapshot effect, Consumer<Event> done, Runnable ended) {
+        host.run(Job.TAKE_SNAPSHOT, () -> {
+            OpenSnapshot taken = new OpenSnapshot(service.takeSnapshot(effect));
+            open = taken;
+            return () -> {
+                mapWrites.add(written -> taken.write(thenEnd(done, written)));
+                ended.run();
+            };
+        });
+    }
+
+    /** Goes on when the open snapshot, if there is one, is written and closed. */
+    private void afterSnapshot(Runnable next) {
+        OpenSnapshot last = open;
+        if (last == null) {
+            next.run();
+        } else {
+            last.whenWritten(() -> host.run(Job.CLOSE_SNAPSHOT, () -> {
+                closeSnapshot();
+                return next;
+            }));
+        }
+    }
+
+    /** A snapshot from when it is taken until it is closed. */
+    private final class OpenSnapshot {
+        private final ServiceRunner.PendingSnapshot snapshot;
+
+        // Guarded by this.
+        private boolean isWritten;
+        private Runnable waiting = () -> {};
+
+        private OpenSnapshot(ServiceRunner.PendingSnapshot snapshot) {
+            this.snapshot = snapshot;
+        }
+
+        /** The engine gets the map first, and then the store gets the state: a crash may separate them. */
+        private void write(Consumer<Event> answer) {
+            Consumer<Event> done = answer.andThen(answered -> onWritten());
+            unlessDamaged(Job.STORE_MAP, done, () -> {
+                snapshot.storeMap();
+                return () -> unlessDamaged(Job.WRITE_SNAPSHOT, done, () -> {
+                    Event.SnapshotTaken taken = snapshot.write();
+                    return () ->
+                            keep(Job.KEEP_SNAPSHOT, taken.sequenceNumber(), taken.image(), () -> done.accept(taken));
+                });
+            });
+        }
+
+        private void unlessDamaged(Job job, Consumer<Event> done, Host.Step step) {
+            host.run(job, () -> {
+                try {
+                    return step.perform();
+                } catch (MapDamagedException e) {
+                    return () -> done.accept(new Event.StateDamaged(e.getMessage()));
+                }
+            });
+        }
+
+        private void onWritten() {
+            Runnable next;
+            synchronized (this) {
+                isWritten = true;
+                next = waiting;
+            }
+            next.run();
+            addCall(ended -> {
+                if (equals(open)) {
+                    afterSnapshot(ended);
+                } else {
+                    ended.run(); // A call that waited for it has closed it.
+                }
+            });
+        }
+
+        private void whenWritten(Runnable next) {
+            synchronized (this) {
+                if (!isWritten) {
+                    waiting = next;
+                    return;
+                }
+            }
+            next.run();
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.message.Message;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.wire.Verified;
+import java.util.concurrent.CompletableFuture;
+
+/** What waits for a round. */
+sealed interface Work {
+    /** A valid message. */
+    record Received(Verified<? extends Message> message, Inbox.Channel source) implements Work {}
+
+    /**
+     * Anything else that the protocol has to know.
+     *
+     * @param done runs once the event's effects are applied, or the event is dropped
+     */
+    record Happened(Event event, Runnable done) implements Work {}
+
+    /** Somebody asks where the replica stands. */
+    record Query(CompletableFuture<ProtocolStatus> answer) implements Work {}
+}

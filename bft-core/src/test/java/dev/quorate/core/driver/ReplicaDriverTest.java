@@ -1,0 +1,390 @@
+package dev.quorate.core.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.TestUsigs;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Commit;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.runtime.TestPlatform;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ReplicaProtocol;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The driver around a protocol that wants what a test says. */
+class ReplicaDriverTest {
+    private static final SequenceNumber ONE = new SequenceNumber(1);
+    private static final Event CAUSE = new Event.PeerConnected(new ReplicaId(1));
+    private static final Effect PERSIST = new Effect.Persist(ONE, Bytes.EMPTY);
+    private static final Effect REPORT = new Effect.Report(new Notice.Committed(View.ZERO, ONE, Digest.sha256()));
+    private static final Peer PEER = new Peer.OfReplica(new ReplicaId(1));
+
+    private final TestCluster keys = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+    private final Verified<Commit> commit =
+            keys.replicaSealer(0).seal(new Commit(new ReplicaId(0), View.ZERO, ONE, Digest.sha256()));
+    private final Effect broadcast = new Effect.Broadcast(commit);
+    private final Verified<Reply> reply = keys.replicaSealer(1)
+            .seal(new Reply(
+                    new ReplicaId(1), View.ZERO, new RequestId(new ClientId(0), 77, 1), Result.ok(Bytes.EMPTY)));
+
+    private final Deque<List<Effect>> wanted = new ArrayDeque<>();
+    private final List<Event> handled = new ArrayList<>();
+    private final List<Effect> observed = new ArrayList<>();
+    private final List<String> happened = new ArrayList<>();
+    private final TestStore store = new TestStore();
+    /** What follows the jobs that were performed while the host was slow. */
+    private final Deque<Runnable> afterJobs = new ArrayDeque<>();
+
+    private boolean isSlow;
+    private boolean isBroken;
+    private long clockMillis;
+    private ReplicaDriver driver;
+    private Rounds rounds;
+
+    @BeforeEach
+    void start() throws IOException {
+        ReplicaObserver observer = new ReplicaObserver() {
+            @Override
+            public void applied(ReplicaId self, Effect effect) {
+                observed.add(effect);
+            }
+        };
+        driver = new ReplicaDriver(
+                new Obedient().open(keys.config(), keys.replica(0), store, true), new Recorder(), observer);
+        driver.connect();
+        driver.begin();
+        happened.clear();
+        handled.clear();
+    }
+
+    private void want(Effect... effects) {
+        wanted.add(List.of(effects));
+        rounds.post(CAUSE);
+    }
+
+    private void apply(Effect... effects) {
+        want(effects);
+        driver.runRound();
+    }
+
+    @Test
+    void theEffectsOfARoundArePersistedAndFlushedTogether() {
+        want(PERSIST, broadcast);
+        want(PERSIST, new Effect.Send(new ReplicaId(2), commit));
+        driver.handleWork();
+        assertThat(happened).isEmpty();
+        assertThat(driver.effectsMayBlock()).isTrue();
+
+        driver.applyEffects();
+
+        assertThat(happened).containsExactly("WRITE_LOG", "broadcast", "send 2", "flush");
+        assertThat(store.records()).hasSize(2);
+        assertThat(handled).containsExactly(new Event.ClockRead(0), CAUSE, CAUSE, new Event.Drained(0));
+    }
+
+    @Test
+    void withoutRecordsNothingIsPersisted() {
+        apply(new Effect.SendToClient(new ClientId(5), 77, reply), REPORT);
+
+        assertThat(happened).containsExactly("reply to 5/77", "report", "flush");
+    }
+
+    @Test
+    void whatFollowsARecordWaitsForTheDiskAndSoDoesTheNextRound() {
+        isSlow = true;
+        apply(REPORT, PERSIST, broadcast);
+        apply(REPORT);
+        assertThat(happened).containsExactly("report", "WRITE_LOG");
+        assertThat(driver.hasWork()).isFalse();
+
+        afterJobs.remove().run();
+
+        assertThat(happened).endsWith("broadcast", "flush");
+        assertThat(driver.hasWork()).isTrue();
+    }
+
+    @Test
+    void discardedIsWhatWasKeptBefore() {
+        Bytes later = Bytes.wrap(new byte[1]);
+
+        apply(
+                PERSIST,
+                new Effect.Persist(new SequenceNumber(9), later),
+                new Effect.Discard(new SequenceNumber(5)),
+                broadcast);
+
+        assertThat(store.records()).containsExactly(later);
+        assertThat(happened).containsExactly("WRITE_LOG", "WRITE_LOG", "broadcast", "flush");
+    }
+
+    @Test
+    void d4IfTheRecordsCannotBeKeptTheReplicaStopsAndWhatFollowsThemStays() {
+        isBroken = true;
+
+        apply(PERSIST, broadcast, new Effect.SendToClient(new ClientId(5), 77, reply));
+
+        assertThat(happened).containsExactly("WRITE_LOG");
+    }
+
+    @Test
+    void whatWaitsForTheDiskAtTheEndDoesNotHappen() {
+        isSlow = true;
+        apply(PERSIST, broadcast, new Effect.Discard(new SequenceNumber(5)));
+        CompletableFuture<ReplicaStatus> status = driver.status();
+
+        driver.end();
+        afterJobs.remove().run();
+
+        assertThat(happened).containsExactly("WRITE_LOG");
+        assertThat(status.join().health()).isEqualTo(ReplicaHealth.STOPPED);
+    }
+
+    @Test
+    void ifTheUsigCannotBeRenewedTheReplicaStops() {
+        isBroken = true;
+
+        apply(new Effect.RenewUsig(3), broadcast);
+
+        assertThat(happened).containsExactly("RENEW_USIG");
+    }
+
+    @Test
+    void aNewGenerationOfTheUsigIsReportedToTheProtocol() {
+        apply(new Effect.RenewUsig(3));
+        driver.runRound();
+
+        assertThat(handled).contains(new Event.UsigRenewed(TestUsigs.of(0, 3).identity()));
+    }
+
+    @Test
+    void theObserverHearsOfEachEffectOnceAndInTheOrderInWhichTheyHappen() {
+        apply(broadcast, PERSIST, REPORT);
+
+        assertThat(observed).containsExactly(broadcast, PERSIST, REPORT);
+    }
+
+    @Test
+    void ofAHaltTheObserverHearsWhatIsReportedAndTheHalt() {
+        Effect halt = new Effect.Halt("a test says so");
+
+        apply(broadcast, REPORT, PERSIST, halt);
+
+        assertThat(happened).containsExactly("report", "halt: a test says so");
+        assertThat(observed).containsExactly(REPORT, halt);
+        assertThat(driver.isRunning()).isFalse();
+    }
+
+    @Test
+    void timersAreStartedAndStoppedInOrder() {
+        TimerId first = new TimerId(TimerId.Kind.STATUS, View.ZERO);
+        TimerId second = new TimerId(TimerId.Kind.STATUS, new View(1));
+        Duration delay = Duration.ofMillis(5);
+
+        apply(new Effect.StartTimer(first, delay), new Effect.StartTimer(second, delay), new Effect.StopTimer(first));
+        assertThat(driver.nextDueNanos()).isEqualTo(delay.toNanos());
+        clockMillis = 5;
+        driver.runRound();
+
+        assertThat(handled)
+                .filteredOn(Event.TimerFired.class::isInstance)
+                .containsExactly(new Event.TimerFired(second));
+    }
+
+    @Test
+    void theEndOfTheEpochIsToldToEverybodyAndNothingOfItReachesTheNext() {
+        Rounds before = rounds;
+
+        endEpoch();
+        before.post(CAUSE);
+        driver.runRound();
+
+        assertThat(happened).startsWith("broadcast", "send to clients", "flush", "end", "ENTER_EPOCH");
+        assertThat(handled).containsOnlyOnce(CAUSE).last().isInstanceOf(Event.Started.class);
+        assertThat(rounds.epoch().membership().config().epoch().isFirst()).isFalse();
+    }
+
+    @Test
+    void aPeerInTheEpochBeforeIsToldAtALimitedRate() {
+        endEpoch();
+        Inbox inbox = rounds.inbox(new Late());
+
+        inbox.receive(reply.frame());
+        inbox.receive(reply.frame());
+        assertThat(happened).containsOnlyOnce("answer");
+        clockMillis = 100;
+        inbox.receive(reply.frame());
+
+        assertThat(happened).endsWith("answer", "answer");
+    }
+
+    @Test
+    void aReplyIsNotForReplicas() {
+        Validation validation = rounds.inbox(new Late()).screen(reply.frame(), new Validation.Accepted(reply));
+
+        assertThat(validation).isInstanceOf(Validation.Rejected.class);
+    }
+
+    private void endEpoch() {
+        ClusterConfig next = ClusterChange.of(keys.config())
+                .limit(Limit.MAX_BATCH_REQUESTS, 7)
+                .next();
+        Verified<Checkpoint> last =
+                keys.replicaSealer(0).seal(new Checkpoint(new ReplicaId(0), new SequenceNumber(64), Digest.sha256()));
+        Verified<Handover> handover = keys.replicaSealer(0)
+                .seal(new Handover(
+                        new ReplicaId(0),
+                        new StableCertificate(List.of(last.signed())),
+                        Bytes.wrap(next.toYaml().getBytes(StandardCharsets.UTF_8))));
+        apply(new Effect.EndEpoch(handover, new Event.Recovered(new TreeMap<>(), List.of(), false, false)), broadcast);
+    }
+
+    private final class Late implements Inbox.Channel {
+        @Override
+        public Peer peer() {
+            return PEER;
+        }
+
+        @Override
+        public void answer(Bytes frame) {
+            happened.add("answer");
+        }
+    }
+
+    private final class Obedient extends TestPlatform {
+        private Obedient() {
+            super(TestUsigs.of(0));
+        }
+
+        @Override
+        public ReplicaCore core(
+                ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
+            ReplicaCore real = super.core(config, identity, service, usig);
+            ReplicaProtocol protocol = new ReplicaProtocol() {
+                @Override
+                public List<Effect> handle(Event event) {
+                    handled.add(event);
+                    return event.equals(CAUSE) ? wanted.remove() : List.of();
+                }
+
+                @Override
+                public ProtocolStatus status() {
+                    return real.protocol().status();
+                }
+            };
+            return new ReplicaCore(real.id(), real.validator(), protocol, real.service(), real.sealer());
+        }
+    }
+
+    private final class Recorder extends MemoryHost implements Network {
+        private Recorder() {
+            super("the replica", () -> clockMillis);
+        }
+
+        @Override
+        public void run(Job job, Step step) {
+            happened.add(job.name());
+            if (isBroken) {
+                driver.end();
+            } else {
+                super.run(job, () -> {
+                    Runnable then = step.perform();
+                    return isSlow ? () -> afterJobs.add(then) : then;
+                });
+            }
+        }
+
+        @Override
+        public Network enter(Rounds next) {
+            rounds = next;
+            return this;
+        }
+
+        @Override
+        public void report(Notice notice) {
+            happened.add("report");
+        }
+
+        @Override
+        public void halted(String reason) {
+            happened.add("halt: " + reason);
+        }
+
+        @Override
+        public void send(ReplicaId to, Verified<? extends Message> message) {
+            happened.add("send " + to.value());
+        }
+
+        @Override
+        public void broadcast(Verified<? extends Message> message) {
+            happened.add("broadcast");
+        }
+
+        @Override
+        public void sendToClient(ClientId to, long session, Verified<? extends Message> message) {
+            happened.add("reply to " + to.value() + "/" + session);
+        }
+
+        @Override
+        public void sendToClients(Verified<? extends Message> message) {
+            happened.add("send to clients");
+        }
+
+        @Override
+        public void flush() {
+            happened.add("flush");
+        }
+
+        @Override
+        public void end() {
+            happened.add("end");
+        }
+
+        @Override
+        public Figures figures() {
+            return new Figures(List.of());
+        }
+    }
+}

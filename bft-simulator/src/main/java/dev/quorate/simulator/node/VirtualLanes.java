@@ -1,0 +1,152 @@
+package dev.quorate.simulator.node;
+
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.driver.Host;
+import dev.quorate.core.driver.Job;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.disk.PowerFailure;
+import dev.quorate.simulator.kernel.Randomness;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+
+/** The lanes of one process. Each job takes virtual time, and the process may end before, during or after it. */
+final class VirtualLanes {
+    /** The share of the work on a map that may take as long as a snapshot, so that other lanes overtake it. */
+    private static final double SLOW_MAP_WORK = 0.1;
+
+    private final World world;
+    private final SimReplica replica;
+    private final ProcessRun process;
+    private final NodeTiming timing;
+    private final Randomness random;
+
+    /** Whether the service hangs in whatever it is doing. */
+    private boolean hanging;
+    /** What comes to its end once the service does not hang any more. */
+    private final Deque<Runnable> hung = new ArrayDeque<>();
+
+    VirtualLanes(World world, SimReplica replica, ProcessRun process, Randomness random) {
+        this.world = world;
+        this.replica = replica;
+        this.process = process;
+        this.timing = world.timing();
+        this.random = random;
+    }
+
+    void run(Job job, Host.Step step) {
+        Runnable atOnce = () -> perform(job, step, Runnable::run);
+        Runnable onDisk = () -> perform(job, step, this::afterDisk);
+        switch (job) {
+            case RENEW_USIG, ENTER_EPOCH -> atOnce.run();
+            case WRITE_LOG, KEEP_INSTALLED_STATE, KEEP_SNAPSHOT -> onDisk.run();
+            case CALL -> inService(random.between(0, timing.maxExecutionNanos()), () -> call(step));
+            case INSTALL_STATE -> inService(random.between(0, timing.maxSnapshotNanos()), atOnce);
+            case TAKE_SNAPSHOT, CLOSE_SNAPSHOT -> inService(0, atOnce);
+            case STORE_MAP -> inService(random.between(0, timing.maxSnapshotNanos()), () -> storeMap(step));
+            case WRITE_SNAPSHOT -> inService(replica.map().exists() ? mapNanos() : 0, atOnce);
+            case CHANGE_MAP, READ_MAP -> after(mapNanos(), onDisk);
+            case CERTIFY -> certify(step);
+        }
+    }
+
+    /** From now on the service comes to the end of nothing. */
+    void hang() {
+        hanging = true;
+    }
+
+    /** The service goes on. */
+    void goOn() {
+        hanging = false;
+        while (!hanging && !hung.isEmpty()) {
+            process.ifAlive(hung.remove());
+        }
+    }
+
+    private void call(Host.Step step) {
+        long writes = replica.map().writes();
+        perform(Job.CALL, step, then -> {
+            replica.map().onCalled(writes);
+            then.run();
+        });
+    }
+
+    private void storeMap(Host.Step step) {
+        perform(Job.STORE_MAP, step, then -> {
+            if (replica.map().exists()) {
+                replica.show(new Observation.MapStored(world.now(), replica.id()));
+            }
+            afterDisk(then);
+        });
+    }
+
+    /** The counter moves at some moment of a slow USIG's time, so a crash may come before or after that. */
+    private void certify(Host.Step step) {
+        Consumer<Runnable> answer = then -> world.usigs().answer(replica.id(), () -> process.ifAlive(then));
+        long usual = world.usigs().uiNanos(replica.id());
+        if (usual == 0) {
+            perform(Job.CERTIFY, step, answer);
+            return;
+        }
+        long nanos = random.between(usual / 2, usual * 3 / 2);
+        long untilCounted = random.between(0, nanos);
+        after(
+                untilCounted,
+                () -> perform(Job.CERTIFY, step, then -> after(nanos - untilCounted, () -> answer.accept(then))));
+    }
+
+    private long mapNanos() {
+        Randomness own = replica.map().timing();
+        return own.between(0, own.chance(SLOW_MAP_WORK) ? timing.maxSnapshotNanos() : timing.maxExecutionNanos());
+    }
+
+    /** Performs a step, and gives what follows to {@code next}; unless the step ends the process. */
+    void perform(Job job, Host.Step step, Consumer<Runnable> next) {
+        Runnable then;
+        try {
+            then = step.perform();
+        } catch (PowerFailure e) {
+            process.ifAliveNow(() -> replica.crash(e.getMessage()));
+            return;
+        } catch (IOException | ConfigException | Error e) {
+            process.ifAliveNow(() -> fail(job, e));
+            return;
+        }
+        process.ifAliveNow(() -> next.accept(then));
+    }
+
+    /** Only a disk may fail. As in production, an error stops the replica: whether others get it, too, is unknown. */
+    private void fail(Job job, Throwable cause) {
+        if (cause instanceof StoreException) {
+            replica.stop("its store failed: " + cause.getMessage());
+        } else if (job == Job.ENTER_EPOCH) {
+            replica.halt("it cannot enter the next epoch: " + cause.getMessage());
+        } else if (job.lane() == Job.Lane.ROUNDS || job.lane() == Job.Lane.USIG) {
+            replica.halt("its USIG failed: " + cause.getMessage());
+        } else {
+            replica.halt("the service cannot go on: " + cause);
+        }
+    }
+
+    /** Goes on when the disk has finished what it was given. */
+    private void afterDisk(Runnable then) {
+        after(replica.disk().faults().takeBusyNanos(), then);
+    }
+
+    /** A step of the service's own code, which may hang. */
+    private void inService(long nanos, Runnable step) {
+        after(nanos, () -> {
+            if (hanging) {
+                hung.add(step);
+            } else {
+                step.run();
+            }
+        });
+    }
+
+    private void after(long nanos, Runnable step) {
+        world.scheduler().after(nanos, () -> process.ifAlive(step));
+    }
+}

@@ -1,0 +1,25 @@
+package dev.quorate.simulator.node;
+
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ReplicaProtocol;
+import java.util.List;
+
+/** A replica's protocol, whose events go through the {@link EpochRun} that the replica is in. */
+record WatchedProtocol(ReplicaProtocol protocol, SimReplica replica) implements ReplicaProtocol {
+    @Override
+    public List<Effect> handle(Event event) {
+        return replica.epoch().orElseThrow().handle(protocol, event);
+    }
+
+    @Override
+    public ProtocolStatus status() {
+        return protocol.status();
+    }
+
+    @Override
+    public boolean hasDiverged() {
+        return protocol.hasDiverged();
+    }
+}

@@ -1,0 +1,369 @@
+package dev.quorate.simulator.node.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.driver.ClientDriver;
+import dev.quorate.core.driver.ClientHost;
+import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.runtime.Handovers;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.kernel.Scheduler;
+import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.situation.Situation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Hosts production's {@link ClientDriver} for one session of a correct client, and shows the checkers what it does. */
+public final class SessionRun {
+    private final World world;
+    private final ClientId client;
+    private final Peer peer;
+    private final long session;
+    private ClusterConfig config;
+    private Places places;
+    private final ClientDriver driver;
+    private final Listener listener;
+    private final Consumer<Observation> checkers;
+    /** The machines whose channels have broken, as far as this client was told. Looked up only, never iterated over. */
+    private final Set<Peer> lost = new HashSet<>();
+    /** The request that each completed invocation had, until it is delivered. Looked up only. */
+    private final Map<Long, RequestId> answered = new HashMap<>();
+    /** The invocations that are none of the service: no part of the history that its checkers look at. */
+    private final Set<Long> notForService = new HashSet<>();
+
+    private Optional<RequestId> lastSubmitted = Optional.empty();
+    private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
+    private boolean gathers;
+    private boolean closed;
+
+    /** Is told how invocations end. */
+    public interface Listener {
+        /** {@code result} is empty if the client gave up. */
+        void ended(long ticket, Optional<Result> result);
+
+        /** A watch has ended with an answer. */
+        default void watched(long ticket, MapChanges told) {}
+
+        /** An INSPECTION or a BACKUP-PART has arrived, perhaps for another session. */
+        default void answered(Message answer) {}
+    }
+
+    /** A new session; its id has to be higher than that of every earlier session of this client. */
+    public SessionRun(World world, ClientId client, long session, Listener listener) {
+        this(world, client, session, world.members().config(), world::show, listener);
+    }
+
+    /** The first session of a client that starts from a later configuration. The checkers take its requests for a faulty client's. */
+    public static SessionRun unwatched(World world, ClientId client, ClusterConfig config, Listener listener) {
+        return new SessionRun(world, client, 1, config, observation -> {}, listener);
+    }
+
+    private SessionRun(
+            World world,
+            ClientId client,
+            long session,
+            ClusterConfig config,
+            Consumer<Observation> checkers,
+            Listener listener) {
+        this.world = world;
+        this.checkers = checkers;
+        this.client = client;
+        this.peer = new Peer.OfClient(client);
+        this.session = session;
+        this.listener = listener;
+        this.config = config;
+        this.places = new Places(config);
+        this.driver = new ClientDriver(newCore(), new Machine());
+    }
+
+    private ClientCore newCore() {
+        return world.cores().client(config, world.members().clients().get(client.value()), session);
+    }
+
+    public ClientCore core() {
+        return driver.core();
+    }
+
+    public long session() {
+        return session;
+    }
+
+    /** Asks for an operation; {@code ticket} names the invocation. */
+    public void invoke(long ticket, Bytes operation) {
+        checkers.accept(new Observation.Invoked(world.now(), client, session, ticket, operation));
+        if (gathers) {
+            gathered.add(new ClientEvent.Invoke(ticket, operation));
+        } else {
+            handle(new ClientEvent.Invoke(ticket, operation));
+        }
+    }
+
+    /** Hands the invocations that {@code calls} makes to the protocol together, so that one signature covers them. */
+    void together(Runnable calls) {
+        gathers = true;
+        calls.run();
+        gathers = false;
+        flush();
+    }
+
+    private void flush() {
+        if (!gathered.isEmpty()) {
+            ClientEvent all = new ClientEvent.InvokeAll(List.copyOf(gathered));
+            gathered.clear();
+            handle(all);
+        }
+    }
+
+    /** The channel to a machine stands again. */
+    public void connected(Peer machine) {
+        lost.remove(machine);
+        tell(machine, driver::connected);
+    }
+
+    /** The channel to a machine has broken. */
+    public void disconnected(Peer machine) {
+        lost.add(machine);
+        tell(machine, driver::disconnected);
+    }
+
+    private void tell(Peer machine, Consumer<ReplicaId> news) {
+        if (places.memberAt(machine).orElse(null) instanceof Peer.OfReplica replica) {
+            guard("news of " + machine, () -> news.accept(replica.id()));
+        }
+    }
+
+    /**
+     * Asks for a change of the configuration; {@code ticket} names the invocation.
+     */
+    public void change(long ticket, Bytes change) {
+        notForService.add(ticket);
+        handle(new ClientEvent.Invoke(ticket, change, Request.Kind.CHANGE));
+    }
+
+    /** Asks for a proof; {@code ticket} names the invocation. */
+    public void prove(long ticket, ProofQuery query) {
+        flush();
+        notForService.add(ticket);
+        handle(new ClientEvent.Prove(ticket, query, Optional.empty()));
+    }
+
+    void watch(ClientEvent.Watch watch) {
+        notForService.add(watch.ticket());
+        handle(watch);
+    }
+
+    void cancelWatch(long ticket) {
+        handle(new ClientEvent.CancelWatch(ticket));
+    }
+
+    /** The configuration that the client knows. */
+    public ClusterConfig config() {
+        return config;
+    }
+
+    /** Asks for an operation that only reads; {@code ticket} names the invocation. */
+    public void read(long ticket, Bytes operation) {
+        flush();
+        checkers.accept(new Observation.Invoked(world.now(), client, session, ticket, operation));
+        handle(new ClientEvent.Read(ticket, operation));
+    }
+
+    /** A packet arrives for this session, or for another one of the client. */
+    public Validation validate(Packet packet) {
+        return places.memberAt(packet.from())
+                .map(sender -> driver.validate(packet.frame(), sender))
+                .orElseGet(() -> new Validation.Rejected(RejectionReason.UNKNOWN_SENDER, "no member"));
+    }
+
+    /** A valid message has arrived, perhaps for another session. */
+    public void take(Verified<? extends Message> message) {
+        guard(message, () -> driver.take(message));
+    }
+
+    /** Both steps, for a client that has no other session. Returns the outcome of the first. */
+    public Validation receive(Packet packet) {
+        Validation validation = validate(packet);
+        if (validation instanceof Validation.Accepted accepted) {
+            take(accepted.message());
+        }
+        return validation;
+    }
+
+    /** The client forgets this invocation: nobody will know how it ended. */
+    public void giveUp(long ticket) {
+        if (!notForService.contains(ticket)) {
+            checkers.accept(new Observation.GaveUp(world.now(), client, session, ticket));
+        }
+    }
+
+    /** Whether it was closed, or the cluster no longer admits its client. */
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** Nothing happens any more. */
+    public void close() {
+        closed = true;
+        driver.close();
+    }
+
+    private void handle(ClientEvent event) {
+        guard(event, () -> driver.handle(event));
+    }
+
+    private void guard(Object input, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            world.violated(Invariant.SURVIVES_INPUT.violated(client + " throws " + e + " when it handles " + input));
+        }
+    }
+
+    /** What the driver runs on. */
+    private final class Machine implements ClientHost {
+        private Scheduler.Cancellable waking = () -> {};
+        private boolean isBetweenEpochs;
+
+        @Override
+        public long nanoTime() {
+            return world.now();
+        }
+
+        @Override
+        public void wakeAt(long nanos) {
+            waking.cancel();
+            waking = world.scheduler().at(nanos, () -> guard("its timers", driver::fireTimers));
+        }
+
+        @Override
+        public void handled(ClientEvent event, List<ClientEffect> effects) {
+            checkers.accept(new Observation.ClientHandled(world.now(), client, session, config, event, effects));
+            for (ClientEffect effect : effects) {
+                if (effect instanceof ClientEffect.Send send) {
+                    submitted(send.message());
+                } else if (effect instanceof ClientEffect.SendToAll send) {
+                    submitted(send.message());
+                } else if (effect instanceof ClientEffect.Complete complete
+                        && event instanceof ClientEvent.ReplyReceived received) {
+                    answered.put(complete.ticket(), received.reply().message().request());
+                }
+            }
+        }
+
+        @Override
+        public void send(ReplicaId to, Verified<? extends ClientMessage> message) {
+            if (!isBetweenEpochs) {
+                world.network().send(new Packet(peer, message.frame()), places.of(to));
+            }
+        }
+
+        @Override
+        public void sendToAll(Verified<? extends ClientMessage> message) {
+            if (!isBetweenEpochs) {
+                world.coverage().count("client sends to all");
+                Packet packet = new Packet(peer, message.frame());
+                places.all().forEach(replica -> world.network().send(packet, replica));
+            }
+        }
+
+        @Override
+        public void deliver(ClientEffect outcome) {
+            if (outcome instanceof ClientEffect.Complete complete) {
+                completed(complete.ticket(), complete.result());
+            } else if (outcome instanceof ClientEffect.Watched watched) {
+                MapChanges told = watched.changes();
+                String news = told.changes().isEmpty() ? "nothing" : "changes";
+                world.coverage().count("watch reports " + (told.hasGap() ? "a gap" : news));
+                listener.watched(watched.ticket(), told);
+            } else if (outcome instanceof ClientEffect.Fail fail) {
+                world.coverage().count("invocation fails: " + fail.reason());
+                giveUp(fail.ticket());
+                listener.ended(fail.ticket(), Optional.empty());
+            } else if (outcome instanceof ClientEffect.Contradicted contradicted) {
+                world.note(Situation.CLIENT_CATCHES_LIAR, client, "finds " + contradicted.replica() + " faulty");
+            }
+        }
+
+        @Override
+        public void answered(Verified<? extends Message> answer) {
+            listener.answered(answer.message());
+        }
+
+        @Override
+        public Optional<Next> leave(Verified<Handover> handover) {
+            if (!closed) {
+                checkers.accept(new Observation.ClientFollowed(world.now(), client, config, handover));
+            }
+            config = Handovers.next(config, handover.message());
+            places = new Places(config);
+            if (config.clients().stream().noneMatch(other -> other.id().equals(client))) {
+                world.note(Situation.CLIENT_REMOVED, client, "is not admitted any more");
+                close();
+                return Optional.empty();
+            }
+            world.note("client follows to another epoch", client, "goes on in " + config.epoch());
+            isBetweenEpochs = true;
+            return Optional.of(new Next(config, newCore()));
+        }
+
+        @Override
+        public void connect() {
+            isBetweenEpochs = false;
+            places.all().stream().filter(machine -> !lost.contains(machine)).forEach(SessionRun.this::connected);
+        }
+    }
+
+    private void completed(long ticket, Result result) {
+        world.coverage().count("invocation completes: " + result.outcome());
+        Optional<RequestId> request = Optional.ofNullable(answered.remove(ticket));
+        if (!notForService.contains(ticket)) {
+            checkers.accept(new Observation.Completed(world.now(), client, session, ticket, result, request));
+        }
+        listener.ended(ticket, Optional.of(result));
+    }
+
+    private void submitted(Verified<? extends ClientMessage> sent) {
+        if (sent.message() instanceof Request message && !message.id().isQuestion() && isNew(message.id())) {
+            lastSubmitted = Optional.of(message.id());
+            if (!message.isForService()) {
+                world.changes().add(message.id());
+                checkers.accept(new Observation.SubmittedToReplicas(world.now(), message.id()));
+            } else {
+                checkers.accept(new Observation.Submitted(world.now(), message.id(), message.operation()));
+            }
+        }
+    }
+
+    /** Whether it was not sent before: sessions of a client only get higher ids, and requests higher numbers. */
+    private boolean isNew(RequestId request) {
+        return lastSubmitted.isEmpty()
+                || request.session() > lastSubmitted.get().session()
+                || (request.session() == lastSubmitted.get().session()
+                        && request.number() > lastSubmitted.get().number());
+    }
+}
