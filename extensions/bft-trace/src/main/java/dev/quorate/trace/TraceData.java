@@ -2,7 +2,6 @@ package dev.quorate.trace;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -70,11 +69,9 @@ final class TraceData {
 
     /** Writes the data of the page as one JSON object. */
     static void write(Trace trace, Appendable out) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = TraceJson.to(text)) {
+        try (JsonGenerator json = TraceJson.to(out)) {
             new TraceData(trace).write(trace, json);
         }
-        out.append(text.getBuffer());
     }
 
     private void message(TraceEvent.OfMessage event, int index) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.CharBuffer;
 import java.util.HexFormat;
 
 /**
@@ -20,8 +21,20 @@ final class TraceJson {
 
     private TraceJson() {}
 
-    static JsonGenerator to(Writer out) throws IOException {
-        return FACTORY.createGenerator(out);
+    /** Closing the generator leaves {@code out} open. */
+    static JsonGenerator to(Appendable out) throws IOException {
+        return FACTORY.createGenerator(new Writer() {
+            @Override
+            public void write(char[] text, int offset, int length) throws IOException {
+                out.append(CharBuffer.wrap(text, offset, length));
+            }
+
+            @Override
+            public void flush() {}
+
+            @Override
+            public void close() {}
+        });
     }
 
     private static final class Markup extends CharacterEscapes {
