@@ -5,7 +5,6 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.local.ReplicaTraffic;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +85,9 @@ final class BenchMeter {
                 answered,
                 offered,
                 refused,
-                median(status -> status.executed().value()),
+                statuses()
+                        .thenApply(
+                                all -> median(all, status -> status.executed().value())),
                 cpuMicros,
                 traffic());
     }
@@ -101,8 +102,10 @@ final class BenchMeter {
 
     /** Asks the replicas in which view they are. */
     CompletableFuture<Views> view() {
-        return median(ReplicaStatus::epoch)
-                .thenCombine(median(status -> status.view().number()), Views::new);
+        return statuses()
+                .thenApply(all -> new Views(
+                        median(all, ReplicaStatus::epoch),
+                        median(all, status -> status.view().number())));
     }
 
     private static double cpuMicros(ProcessHandle process) {
@@ -114,20 +117,19 @@ final class BenchMeter {
     }
 
     /** What the replica in the middle says: whether some are behind or lie makes no difference. */
-    private CompletableFuture<Double> median(ToDoubleFunction<ReplicaStatus> figure) {
-        Collection<CompletableFuture<ReplicaStatus>> asked = client.inspect().values();
-        List<CompletableFuture<Double>> answers = asked.stream()
-                .map(answer ->
-                        answer.handle((status, failure) -> failure == null ? figure.applyAsDouble(status) : Double.NaN))
+    private static double median(List<ReplicaStatus> statuses, ToDoubleFunction<ReplicaStatus> figure) {
+        return Spread.of(statuses.stream().mapToDouble(figure).toArray()).median();
+    }
+
+    /** Those of the replicas that answer. */
+    private CompletableFuture<List<ReplicaStatus>> statuses() {
+        List<CompletableFuture<Optional<ReplicaStatus>>> answers = client.inspect().values().stream()
+                .map(answer -> answer.handle((status, failure) -> Optional.ofNullable(status)))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> {
-                    double[] known = answers.stream()
-                            .mapToDouble(CompletableFuture::join)
-                            .filter(value -> !Double.isNaN(value))
-                            .toArray();
-                    return Spread.of(known).median();
-                });
+                .thenApply(all -> answers.stream()
+                        .flatMap(answer -> answer.join().stream())
+                        .toList());
     }
 
     private Optional<ReplicaTraffic> traffic() throws InterruptedException {
