@@ -74,6 +74,12 @@ public final class NettyReplica implements ControlledReplica {
     private final Thread thread;
 
     private volatile InEpoch epoch;
+    /** Unlike the driver's, it turns false only when {@link #removed} or {@link #failure} says why, or the replica is closed. */
+    private volatile boolean isRunning = true;
+    /** Null unless the protocol has halted. The replica thread tells of it, because the round may be on an event loop. */
+    private volatile HaltException halt;
+
+    private volatile boolean failedToEnter;
     private volatile boolean removed;
     private volatile boolean isDismissed;
     private volatile boolean leftReplay;
@@ -192,7 +198,7 @@ public final class NettyReplica implements ControlledReplica {
         @Override
         public void halted(String reason) {
             LOG.error("{} stops, since its state is wrong: {}", id(), reason);
-            failure.complete(new HaltException(reason));
+            halt = new HaltException(reason);
         }
 
         @Override
@@ -211,10 +217,12 @@ public final class NettyReplica implements ControlledReplica {
                 results.end();
                 epoch.mayStop().countDown();
             }
-            if (isDismissed) {
+            if (halt != null) {
+                failure.complete(halt);
+            } else if (isDismissed) {
                 release();
                 removed = true;
-            } else if (!failure.isDone()) {
+            } else if (!failedToEnter) {
                 warnOfReplay();
             }
         } catch (Throwable e) {
@@ -222,6 +230,7 @@ public final class NettyReplica implements ControlledReplica {
             LOG.error("{} stops after an unexpected failure", id(), e);
             failure.complete(e);
         } finally {
+            isRunning = false;
             lanes.stop(driver.service()::closeSnapshot);
             disconnect(); // No peer must mistake this replica for a live one.
             reports.observer().stopped(id());
@@ -262,6 +271,9 @@ public final class NettyReplica implements ControlledReplica {
     /** On any thread. */
     private void onFailed(Job job, Throwable cause) {
         boolean isExplained = cause instanceof IOException || cause instanceof ConfigException;
+        if (job == Job.ENTER_EPOCH) {
+            failedToEnter = true; // It may need another version of its service, so it must not advise the same.
+        }
         if (job == Job.CERTIFY && !driver.isRunning()) {
             LOG.info("{} stops without its last UI, which its next start will find: {}", id(), cause.toString());
         } else if (job == Job.CERTIFY && cause instanceof IOException) {
@@ -293,6 +305,7 @@ public final class NettyReplica implements ControlledReplica {
 
     private void end(Throwable cause) {
         failure.complete(cause);
+        isRunning = false;
         driver.end();
     }
 
@@ -336,7 +349,7 @@ public final class NettyReplica implements ControlledReplica {
 
     @Override
     public boolean isRunning() {
-        return driver.isRunning();
+        return isRunning;
     }
 
     @Override
@@ -360,6 +373,7 @@ public final class NettyReplica implements ControlledReplica {
 
     @Override
     public void kill() {
+        isRunning = false;
         driver.stop();
         release();
         reports.awaitListener(STOP_TIMEOUT_MILLIS);
