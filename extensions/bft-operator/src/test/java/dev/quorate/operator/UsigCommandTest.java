@@ -216,6 +216,17 @@ class UsigCommandTest {
         assertThat(type(2, challenge)).contains("three.crt is damaged, or is not an X.509 certificate");
     }
 
+    /** Files that were joined with {@code cat}, and text that has lost its line breaks. */
+    @Test
+    void aCertificateNeedNotBeginOnALineOfItsOwn() throws Exception {
+        String pem = Files.readString(Path.of("src/test/resources/root.pem")).strip();
+        for (String two : List.of(pem + pem, pem + "\n\uFEFF" + pem, (pem + "\n" + pem).replace('\n', ' '))) {
+            Path joined = Files.writeString(file("joined.pem"), two);
+
+            assertThat(CertificateFiles.read(List.of(joined))).hasSize(2);
+        }
+    }
+
     @Test
     void removalNeedsAConfirmation() {
         assertThat(type(2, "usig remove ./beta")).contains("nothing has been changed", "--yes");

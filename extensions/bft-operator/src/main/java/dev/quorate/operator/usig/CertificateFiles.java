@@ -16,7 +16,6 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
@@ -25,6 +24,7 @@ import org.bouncycastle.util.io.pem.PemReader;
 /** Reads X.509 certificates from files in PEM or DER, and from folders of such files. */
 public final class CertificateFiles {
     private static final int MAX_FILE_BYTES = 8 << 20;
+    private static final Pattern MARKER = Pattern.compile("-----(BEGIN|END) [A-Z0-9 ]++-----");
     private static final Pattern NAME = Pattern.compile("(?i)[^.].*\\.(pem|crt|cer|der)");
     /** A DER sequence whose length takes two bytes. */
     private static final String DER = "0\u0082";
@@ -75,8 +75,8 @@ public final class CertificateFiles {
 
     /** Text around the blocks, blocks of other types and indentation are ignored. */
     private static List<byte[]> certificateBlocks(Path file) throws IOException {
-        String text =
-                TextFiles.read(file, MAX_FILE_BYTES).lines().map(String::strip).collect(Collectors.joining("\n"));
+        // The reader sees a marker only on a line of its own.
+        String text = MARKER.matcher(TextFiles.read(file, MAX_FILE_BYTES)).replaceAll("\n$0\n");
         List<byte[]> blocks = new ArrayList<>();
         try (PemReader reader = new PemReader(new StringReader(text))) {
             for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
