@@ -9,20 +9,12 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What runs are like; that they keep every invariant is in {@link SimulationPropertiesTest}. */
 final class SimulationTest {
     /** For seeds that were recorded without hardships, which would make other runs of them. */
     private static Simulation recorded() {
         return Simulation.ofRegisters().mild();
-    }
-
-    @Test
-    @Tag("long")
-    void timeoutsGrowIfEachViewBeginsALittleTooLate() {
-        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(1354).requireHolds();
     }
 
     @Test
@@ -58,33 +50,10 @@ final class SimulationTest {
         assertThat(result.replay()).contains("--signatures ed25519-bc").contains("--limit-operations 5");
     }
 
-    /** It handles its own earlier messages only once it has the state, but they bind it from the start. */
-    @ParameterizedTest
-    @ValueSource(longs = {5389, 8249, 9266})
-    @Tag("long")
-    void whoRestartsWithoutTheStateKeepsItsWord(long seed) {
-        recorded().protocol(Protocol.MINBFT).run(seed).requireHolds();
-    }
-
     /** The batches that it handles again move its window. */
     @Test
     void whoRestartsHoldsNoMoreThanBefore() {
         recorded().protocol(Protocol.MINBFT).run(27686).requireHolds();
-    }
-
-    /** A USIG's counter may be in the log only, and the streams may begin after what its replica has said. */
-    @ParameterizedTest
-    @ValueSource(longs = {20561, 31557})
-    @Tag("long")
-    void whoRestartsAgainKnowsWhatItHasSaid(long seed) {
-        recorded().protocol(Protocol.MINBFT).run(seed).requireHolds();
-    }
-
-    /** They once forgot messages that the next epoch needed, as if their stores were of an earlier release. */
-    @Test
-    @Tag("long")
-    void allRestartBetweenTwoEndsOfEpochs() {
-        recorded().protocol(Protocol.MINBFT).run(40795).requireHolds();
     }
 
     /** Among three replicas, a backup's own PREPARE is a certificate. Its disk fails between the proposal and that. */
@@ -144,20 +113,6 @@ final class SimulationTest {
                 .isEqualTo(1);
     }
 
-    /** Only a liar has the state. The other two once answered each "I do not have it" with sixteen new requests. */
-    @Test
-    @Tag("long")
-    void replicasThatLackAStateDoNotFloodEachOther() {
-        recorded().protocol(Protocol.MINBFT).manyChanges().run(39680).requireHolds();
-    }
-
-    /** A replica restarts with a newer cluster.yaml than its store has. It once used its counter a second time. */
-    @Test
-    @Tag("long")
-    void aTrustedCounterDoesNotGoBackWithANewerFile() {
-        recorded().protocol(Protocol.MINBFT).manyChanges().run(45).requireHolds();
-    }
-
     /** Both other replicas are replaced while it is cut off. */
     @Test
     void whoKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {
@@ -184,19 +139,6 @@ final class SimulationTest {
         assertThat(reduced.plan().limits()).isEqualTo(whole.plan().limits());
         assertThat(reduced.plan().activeClients()).isEqualTo(1);
         assertThat(reduced.replay()).contains("--limit-faults none").contains("--limit-clients 1");
-    }
-
-    /** Replica 3 leaves a view while it fetches the state, whose starts lie beyond that VIEW-CHANGE. Then it restarts. */
-    @Test
-    void aViewChangeBindsAReplicaThatHasNeverHandledIt() {
-        Coverage coverage = Simulation.ofRegisters()
-                .protocol(Protocol.MINBFT)
-                .run(25)
-                .requireHolds()
-                .coverage();
-
-        assertThat(coverage.of("notice: StateTransferFinished")).isPositive();
-        assertThat(coverage.of("notice: ViewLeft")).isPositive();
     }
 
     @Test

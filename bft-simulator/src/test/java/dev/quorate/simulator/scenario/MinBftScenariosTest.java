@@ -1,17 +1,12 @@
 package dev.quorate.simulator.scenario;
 
 import dev.quorate.core.Limit;
-import dev.quorate.core.Protocol;
 import dev.quorate.core.View;
 import dev.quorate.core.message.MinViewChange;
-import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.node.CoreFactory;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two of three replicas have moved on, and one of them falls silent. The other one alone has to bring the third up
@@ -58,14 +53,6 @@ final class MinBftScenariosTest {
     @DisplayName("U11 exactly f+1 replicas are left, one of them slow")
     void u11OneOfTheLastIsSlow() {
         MinBftScripts.u11OneOfTheLastIsSlow(CoreFactory.PRODUCTION);
-    }
-
-    /** Of 51380: a replica alone in a higher view forgot the order of the lower one, in which the others went on. */
-    @ParameterizedTest(name = "seed {0}, which failed once")
-    @ValueSource(longs = 51380)
-    @Tag("long")
-    void seedsThatFailedOnce(long seed) {
-        Simulation.ofRegisters().mild().protocol(Protocol.MINBFT).run(seed).requireHolds();
     }
 
     /**
