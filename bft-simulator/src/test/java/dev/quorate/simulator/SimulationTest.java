@@ -50,24 +50,6 @@ final class SimulationTest {
         assertThat(result.replay()).contains("--signatures ed25519-bc").contains("--limit-operations 5");
     }
 
-    /** The batches that it handles again move its window. */
-    @Test
-    void whoRestartsHoldsNoMoreThanBefore() {
-        recorded().protocol(Protocol.MINBFT).run(27686).requireHolds();
-    }
-
-    /** Among three replicas, a backup's own PREPARE is a certificate. Its disk fails between the proposal and that. */
-    @Test
-    void whoHasStoredHalfOfAStepStoresTheRestAfterARestart() {
-        recorded().run(23936).requireHolds();
-    }
-
-    /** It loses its disk after the window was lowered, and begins again with the first configuration. */
-    @Test
-    void aReplicaIsHeldToTheLimitsOfTheEpochThatItIsIn() {
-        recorded().protocol(Protocol.MINBFT).manyChanges().run(6051).requireHolds();
-    }
-
     /** With slow disks and a large state, the last change comes 17 seconds after the last request. */
     @Test
     @Tag("long")

@@ -8,13 +8,16 @@ import static dev.quorate.core.Unsigned.OTHER;
 import static dev.quorate.core.Unsigned.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.TestUsigs;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
@@ -95,6 +98,21 @@ final class OrderingStepsTest extends Solo {
         Verified<MinPrepare> old = prepare(0, 4, batch(1));
 
         assertThat(on(old, commit(1, old)).notices(Notice.Committed.class)).isEmpty();
+    }
+
+    @Test
+    void x4RecoveryKeepsNoSlotBelowAWindowThatStoredStartsHaveMoved() {
+        beginAs(2, 3);
+        Batch starts =
+                Batches.of(seal(new MinStarts(id(0), stableAt(12).message().certificate())));
+        List<Verified<? extends Message>> records = List.of(prepare(0, 1, batch(1)), prepare(0, 2, starts));
+        replica =
+                new MinBftReplica(cluster.first, id(2), cluster.keys.sealer(cluster.first, 2, TestUsigs.of(2)), false);
+
+        on(new Event.Recovered(new TreeMap<>(), records, false, false));
+
+        assertThat(replica.status().stable()).isEqualTo(seq(12));
+        assertThat(replica.status().logEntries()).isZero();
     }
 
     @Test

@@ -97,6 +97,15 @@ class RecoveryTest {
                 .nothingElse();
     }
 
+    /** Among three replicas, a backup's own PREPARE is a certificate. The disk failed between the proposal and that vote. */
+    @Test
+    void aReplicaThatStoredHalfOfAStepStoresTheRest() {
+        Steps.oneOfThree(2)
+                .recovers(prePrepare(0, 1, batch))
+                .persists(prepare(2, 0, 1, batch))
+                .nothingElse();
+    }
+
     @Test
     void aReplicaThatHadPreparedCountsItsOwnCommit() {
         backup.recovers(prePrepare(0, 1, batch), prepare(1, 0, 1, batch), prepare(3, 0, 1, batch))

@@ -75,6 +75,10 @@ final class Steps {
         return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits), false);
     }
 
+    static Steps oneOfThree(int id) {
+        return new Steps(id, TestCluster.of(Protocol.PBFT, 3, 4, SMALL), false);
+    }
+
     /** A replica with a service that predicts. */
     static Steps predicting(int id) {
         return predicting(id, Limits.defaults());

@@ -99,6 +99,18 @@ class BoundedMemoryCheckerTest {
         assertThat(run(checker, status(0, 28, 29, 20, 0, 0))).isPresent();
     }
 
+    /** A replica that has lost its disk begins again with the first configuration. */
+    @Test
+    void aReplicaIsHeldToTheLimitsOfTheEpochThatItIsIn() throws InvalidKeyException {
+        Limits lowered = Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4);
+        Observation eightEntries = status(0, 0, 0, 0, 0, 8);
+
+        assertThat(run(checker, new Observation.InEpoch(0, new ReplicaId(0), config(lowered)), eightEntries))
+                .isPresent();
+        assertThat(run(checker, new Observation.Restarted(0, new ReplicaId(0), false), eightEntries))
+                .isEmpty();
+    }
+
     @Test
     void boundsFollowFromTheConfiguration() throws InvalidKeyException {
         Limits limits = Limits.defaults()
@@ -106,15 +118,7 @@ class BoundedMemoryCheckerTest {
                 .with(Limit.WINDOW, 8)
                 .with(Limit.SESSIONS_PER_CLIENT, 3)
                 .with(Limit.REQUESTS_PER_SESSION, 5);
-        ClusterConfig config = new ClusterConfig(
-                Bytes.wrap(new byte[ClusterConfig.CLUSTER_ID_BYTES]),
-                Protocol.PBFT,
-                SignatureScheme.DEFAULT,
-                List.of(new ClusterConfig.ReplicaInfo(new ReplicaId(0), "localhost", 1, newKey())),
-                List.of(
-                        new ClusterConfig.ClientInfo(new ClientId(0), newKey()),
-                        new ClusterConfig.ClientInfo(new ClientId(1), newKey())),
-                limits);
+        ClusterConfig config = config(limits);
         assertThat(MemoryBounds.of(config))
                 .isEqualTo(new MemoryBounds(
                         8,
@@ -126,6 +130,18 @@ class BoundedMemoryCheckerTest {
                 .hasSize(11)
                 .extracting(c -> c.getClass().getSimpleName())
                 .doesNotHaveDuplicates();
+    }
+
+    private static ClusterConfig config(Limits limits) throws InvalidKeyException {
+        return new ClusterConfig(
+                Bytes.wrap(new byte[ClusterConfig.CLUSTER_ID_BYTES]),
+                Protocol.PBFT,
+                SignatureScheme.DEFAULT,
+                List.of(new ClusterConfig.ReplicaInfo(new ReplicaId(0), "localhost", 1, newKey())),
+                List.of(
+                        new ClusterConfig.ClientInfo(new ClientId(0), newKey()),
+                        new ClusterConfig.ClientInfo(new ClientId(1), newKey())),
+                limits);
     }
 
     private static PublicKey newKey() throws InvalidKeyException {
