@@ -12,26 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** What runs are like; that they keep every invariant is in {@link SimulationPropertiesTest}. */
 final class SimulationTest {
-    /** For seeds that were recorded without hardships, which would make other runs of them. */
-    private static Simulation recorded() {
-        return Simulation.ofRegisters().mild();
-    }
-
-    @Test
-    void aRunDoesNotEndAtTheMomentWhenAllBeginAnEpoch() {
-        Simulation.ofRegisters().protocol(Protocol.MINBFT).run(859).requireHolds();
-    }
-
-    @Test
-    @Tag("long")
-    void aLiarThatImprovisesSurvivesTheRemovalOfOthers() {
-        Simulation.ofRegisters()
-                .protocol(Protocol.MINBFT)
-                .manyChanges()
-                .run(720)
-                .requireHolds();
-    }
-
     @Test
     void anotherSeedGivesAnotherRun() {
         assertThat(Simulation.ofRegisters().run(1).digest())
@@ -48,61 +28,6 @@ final class SimulationTest {
                 .requireHolds();
 
         assertThat(result.replay()).contains("--signatures ed25519-bc").contains("--limit-operations 5");
-    }
-
-    /** With slow disks and a large state, the last change comes 17 seconds after the last request. */
-    @Test
-    @Tag("long")
-    void aReplicaThatJoinsLateHasItsTimeToCatchUp() {
-        recorded().protocol(Protocol.MINBFT).manyChanges().run(7773).requireHolds();
-    }
-
-    /** It sleeps through a whole spell of MinBFT, and uses its counter only when it passes through that epoch. */
-    @Test
-    @Tag("long")
-    void anOperatorNamesNoCounterThatAReplicaHasYetToUse() {
-        recorded().manyChanges().run(3582).requireHolds();
-    }
-
-    @Test
-    void anOperatorThatMissesEveryHandoverAsksAgain() {
-        recorded().manyChanges().run(3369).requireHolds();
-    }
-
-    @Test
-    @Tag("long")
-    void nobodyWaitsForAClientThatSleptUntilAllReplicasWereReplaced() {
-        SimulationResult result =
-                recorded().protocol(Protocol.MINBFT).manyChanges().run(10793);
-
-        result.requireHolds();
-        assertThat(result.coverage().of("client needs the current configuration"))
-                .isEqualTo(1);
-    }
-
-    /** Two of five have wrong clocks, and another one is removed. The two vote for a time that is years away. */
-    @Test
-    @Tag("long")
-    void aSmallerClusterToleratesFewerWrongClocks() {
-        SimulationResult result =
-                recorded().protocol(Protocol.MINBFT).manyChanges().run(10979);
-
-        result.requireHolds();
-        assertThat(
-                        result.coverage()
-                                .of(
-                                        "liveness not demanded: more than f members of a smaller cluster were faulty or had wrong clocks"))
-                .isEqualTo(1);
-    }
-
-    /** Both other replicas are replaced while it is cut off. */
-    @Test
-    void whoKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {
-        SimulationResult result = recorded().protocol(Protocol.MINBFT).run(93913);
-
-        result.requireHolds();
-        assertThat(result.coverage().of("replica needs the current configuration"))
-                .isEqualTo(1);
     }
 
     @Test

@@ -79,7 +79,9 @@ final class UpgradeRunsTest {
                 .run(seed)
                 .requireHolds();
 
-        assertThat(versions).contains(0, 1, 2);
+        assertThat(versions)
+                .as("Seed %d no longer migrates twice. Replace it by a seed that does", seed)
+                .contains(0, 1, 2);
     }
 
     @ParameterizedTest

@@ -1,0 +1,175 @@
+package dev.quorate.simulator;
+
+import static dev.quorate.core.Protocol.MINBFT;
+import static dev.quorate.core.Protocol.PBFT;
+import static java.util.Comparator.comparingLong;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.Observation.Began;
+import dev.quorate.simulator.check.Observation.ClientHandled;
+import dev.quorate.simulator.check.Observation.Completed;
+import dev.quorate.simulator.check.Observation.StatusSampled;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.node.Places;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Situations that once broke the simulator itself. Each test checks that its seed holds, and still reaches the situation. */
+final class RegressionSeedsTest {
+    private final List<Observation> observations = new ArrayList<>();
+    private SimulationResult result;
+
+    private static Simulation mild(Protocol protocol) {
+        return Simulation.ofRegisters().mild().protocol(protocol);
+    }
+
+    private void run(Simulation simulation, long seed) {
+        result = simulation
+                .watchedBy(world -> world.observe(this::keep))
+                .run(seed)
+                .requireHolds();
+    }
+
+    /** The other kinds would hold on to every message of a run. */
+    private void keep(Observation one) {
+        if (one instanceof Began
+                || one instanceof StatusSampled
+                || one instanceof Completed
+                || one instanceof ClientHandled) {
+            observations.add(one);
+        }
+    }
+
+    private <O extends Observation> Stream<O> all(Class<O> kind) {
+        return observations.stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    private void requireSituation(boolean isReached) {
+        assertThat(isReached)
+                .withFailMessage(
+                        "This seed has lost its situation. Replace it by a seed that reaches it: %s", result.replay())
+                .isTrue();
+    }
+
+    private void requireSituation(String counted) {
+        requireSituation(result.coverage().of(counted) > 0);
+    }
+
+    /** Only one replica has the epoch's first state at the end. A run that ended before that reported lost requests. */
+    @Test
+    void aRunMayEndJustAfterAnEpochHasBegun() {
+        run(mild(MINBFT), 15598);
+
+        Map<ReplicaId, Boolean> hasState = new TreeMap<>();
+        all(StatusSampled.class)
+                .forEach(last -> hasState.put(
+                        last.replica(),
+                        !last.status().stable().isAfter(last.status().executed())));
+        requireSituation(hasState.values().stream().filter(has -> has).count() == 1);
+    }
+
+    /** The liar stays a member, but the number of its machine is no id any more. Mild runs have no such liars. */
+    @Test
+    @Tag("long")
+    void aLiarThatImprovisesSurvivesTheRemovalOfOthers() {
+        run(Simulation.ofRegisters().protocol(MINBFT).manyChanges(), 720);
+
+        requireSituation(result.plan().faulty().stream()
+                .filter(liar -> liar.kinds().contains(ByzantineKind.IMPROVISES))
+                .anyMatch(liar -> all(Began.class)
+                        .map(Began::config)
+                        .anyMatch(config -> !config.hasReplica(liar.id().value())
+                                && new Places(config).all().contains(new Peer.OfReplica(liar.id())))));
+    }
+
+    /** With slow disks and a large state, the last change comes after the 20 seconds that replicas have to catch up. */
+    @Test
+    @Tag("long")
+    void aReplicaThatJoinsLateHasItsTimeToCatchUp() {
+        run(mild(MINBFT).manyChanges(), 86940);
+
+        long lastResult =
+                all(Completed.class).mapToLong(Completed::atNanos).max().orElseThrow();
+        Began lastChange = all(Began.class)
+                .max(comparingLong(began -> began.config().epoch().number()))
+                .orElseThrow();
+        requireSituation(lastChange.atNanos() - lastResult > TimeUnit.SECONDS.toNanos(20));
+    }
+
+    /** A replica begins to use its counter when the others are back in PBFT. Then the cluster changes to MinBFT again. */
+    @Test
+    @Tag("long")
+    void anOperatorNamesNoCounterThatAReplicaHasYetToUse() {
+        run(mild(PBFT).manyChanges(), 3582);
+
+        Map<ReplicaId, Protocol> protocols = new TreeMap<>();
+        ClusterConfig newest = all(Began.class).findFirst().orElseThrow().config();
+        boolean overslept = false;
+        boolean changedAgain = false;
+        for (Began began : all(Began.class).toList()) {
+            Protocol protocol = began.config().protocol();
+            newest = began.config().epoch().number() > newest.epoch().number() ? began.config() : newest;
+            overslept |=
+                    protocols.put(began.replica(), protocol) == PBFT && protocol == MINBFT && newest.protocol() == PBFT;
+            changedAgain |= overslept && newest.protocol() == MINBFT;
+        }
+        requireSituation(changedAgain);
+    }
+
+    /** The replicas have changed to MinBFT, so their counters are in use. The operator must not just wait for these. */
+    @Test
+    void anOperatorThatMissesEveryHandoverAsksAgain() {
+        run(mild(PBFT).manyChanges(), 3369);
+
+        RunPlan plan = result.plan();
+        ClientId operator = new ClientId(plan.clients().size() + plan.byzantineClients());
+        requireSituation(all(ClientHandled.class)
+                .filter(step -> step.client().equals(operator) && step.event() instanceof ClientEvent.Invoke)
+                .filter(step -> step.config().protocol() == PBFT)
+                .anyMatch(step -> all(Began.class)
+                        .anyMatch(began -> began.config().protocol() == MINBFT
+                                && began.config().epoch().number()
+                                        > step.config().epoch().number()
+                                && began.atNanos() < step.atNanos())));
+    }
+
+    @Test
+    @Tag("long")
+    void nobodyWaitsForAClientThatSleptUntilAllReplicasWereReplaced() {
+        run(mild(MINBFT).manyChanges(), 10793);
+
+        requireSituation("client needs the current configuration");
+    }
+
+    /** Two of five have wrong clocks, and another one is removed. The two vote for a time that is years away. */
+    @Test
+    @Tag("long")
+    void aSmallerClusterToleratesFewerWrongClocks() {
+        run(mild(MINBFT).manyChanges(), 10979);
+
+        requireSituation(
+                "liveness not demanded: more than f members of a smaller cluster were faulty or had wrong clocks");
+    }
+
+    /** Both other replicas are replaced while it is cut off. */
+    @Test
+    void aReplicaThatKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {
+        run(mild(MINBFT), 93913);
+
+        requireSituation("replica needs the current configuration");
+    }
+}
