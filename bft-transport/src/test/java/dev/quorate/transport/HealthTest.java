@@ -2,9 +2,7 @@ package dev.quorate.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterHealth;
-import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
@@ -18,10 +16,7 @@ import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Patience;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -99,32 +94,6 @@ class HealthTest {
         Replica stopped = cluster.replica(1);
         cluster.kill(1);
         assertThat(stopped.recentStatus().health()).isEqualTo(ReplicaHealth.STOPPED);
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @EnumSource(Protocol.class)
-    void healthDoesNotFlapUnderLoadOrWhenEpochsChange(Protocol protocol) {
-        cluster = TestCluster.of(Gated::new).protocol(protocol).open();
-        awaitHealthy();
-        BftClient client = cluster.client(0);
-        CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> {
-            for (int depth = 2; depth < 8; depth++) {
-                int next = depth;
-                cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, next));
-            }
-        });
-        Set<ClusterHealth.State> seen = EnumSet.noneOf(ClusterHealth.State.class);
-        while (!changes.isDone()) {
-            CompletableFuture<byte[]> request = client.invoke(new byte[1]);
-            do {
-                seen.add(health().state());
-                LockSupport.parkNanos(1_000_000);
-            } while (!request.isDone());
-        }
-        changes.join();
-        assertThat(seen).containsExactly(ClusterHealth.State.HEALTHY);
-        cluster.await("the last epoch", () -> cluster.replica(0).recentStatus().epoch() == 6);
     }
 
     @Tag("long")

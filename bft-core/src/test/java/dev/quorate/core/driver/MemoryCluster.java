@@ -51,6 +51,11 @@ final class MemoryCluster {
         return client.driver;
     }
 
+    /** The configuration that replica 0 is in. */
+    ClusterConfig config() {
+        return replicas.get(new ReplicaId(0)).rounds.epoch().membership().config();
+    }
+
     /** Lets time pass. Nothing else takes any. */
     void run(Duration time) {
         for (long end = clockMillis + time.toMillis(); clockMillis < end; clockMillis++) {

@@ -11,6 +11,8 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
@@ -29,7 +31,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,15 +104,38 @@ class MemoryClusterTest {
     @Test
     void replicasAndTheClientFollowIntoTheNextEpoch() {
         assertCounts(1, 1);
-        ClusterConfig next =
-                ClusterChange.of(keys.config()).limit(Limit.WINDOW, 16).next();
-        List<Identity> signers = IntStream.range(0, 4).mapToObj(keys::replica).toList();
-        Bytes change = SignedChange.of(keys.config(), next, signers).encode();
-        client.handle(new ClientEvent.Invoke(2, change, Request.Kind.CHANGE));
+        change(2, 2);
         cluster.run(SECOND);
 
         assertCounts(3, 2);
         assertThat(replicas).allMatch(replica -> replica.recentStatus().epoch() == 1);
+    }
+
+    @Test
+    void healthDoesNotFlapUnderLoadOrWhenEpochsChange() {
+        assertCounts(1, 1);
+        long ticket = 1;
+        for (int epoch = 1; epoch <= 3; epoch++) {
+            change(++ticket, epoch + 1);
+            for (int i = 0; i < 10; i++) {
+                client.handle(new ClientEvent.Invoke(++ticket, Bytes.EMPTY));
+                cluster.run(Duration.ofMillis(60));
+                Map<ReplicaId, ReplicaStatus> statuses = replicas.stream()
+                        .map(ReplicaDriver::recentStatus)
+                        .collect(Collectors.toMap(ReplicaStatus::replica, status -> status));
+                assertThat(ClusterHealth.of(cluster.config(), statuses).state()).isEqualTo(ClusterHealth.State.HEALTHY);
+            }
+            assertThat(cluster.config().epoch().number()).isEqualTo(epoch);
+        }
+    }
+
+    private void change(long ticket, int depth) {
+        ClusterConfig inForce = cluster.config();
+        ClusterConfig next =
+                ClusterChange.of(inForce).limit(Limit.PIPELINE_DEPTH, depth).next();
+        List<Identity> signers = IntStream.range(0, 4).mapToObj(keys::replica).toList();
+        client.handle(new ClientEvent.Invoke(
+                ticket, SignedChange.of(inForce, next, signers).encode(), Request.Kind.CHANGE));
     }
 
     private static final class Counter implements ReplicatedService {
