@@ -8,7 +8,6 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.BackupPart;
-import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -28,6 +27,13 @@ import java.util.TreeMap;
 public final class RunningBackup {
     /** With the pauses after a refusal, these outlast the hold of a backup that was killed. */
     static final int ATTEMPTS = 5;
+
+    /** Where the bytes of a backup go. */
+    @FunctionalInterface
+    public interface Destination {
+        /** Discards what earlier attempts have written, and writes a head. */
+        BackupWriter begin(BackupHead head) throws IOException;
+    }
 
     /** Ends an attempt; the message says why. */
     private static final class AttemptFailedException extends Exception {
@@ -63,13 +69,20 @@ public final class RunningBackup {
             throws IOException, InterruptedException {
         RunningBackup backup = new RunningBackup(channel, serviceFiles, listener);
         try (BackupFile file = new BackupFile(target)) {
-            backup.write(file);
+            backup.write(file::begin);
             listener.onVerifying();
             return file.publish(Trust.in(backup.config));
         }
     }
 
-    private void write(BackupFile file) throws IOException, InterruptedException {
+    /** The same without a file. The caller verifies what was written. */
+    public static void fetch(
+            BackupChannel channel, Destination target, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        new RunningBackup(channel, serviceFiles, listener).write(target);
+    }
+
+    private void write(Destination file) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
                 attempt(file);
@@ -86,19 +99,18 @@ public final class RunningBackup {
         }
     }
 
-    private void attempt(BackupFile file) throws IOException, InterruptedException, AttemptFailedException {
+    private void attempt(Destination file) throws IOException, InterruptedException, AttemptFailedException {
         config = channel.cluster();
         SequenceNumber at = order();
+        HoldRelease release = new HoldRelease(channel, config, at);
         try {
             BackupWriter writer = file.begin(head(at));
             fetchState(at, writer);
             writer.finish(at);
         } finally {
-            for (ClusterConfig.ReplicaInfo replica : config.replicas()) {
-                FetchBackup end = new FetchBackup(channel.nextId(), FetchBackup.Kind.END, at, 0, List.of());
-                channel.send(config.epoch(), replica.id(), end);
-            }
+            release.ask();
         }
+        release.await();
     }
 
     private SequenceNumber order() throws InterruptedException, AttemptFailedException {

@@ -21,7 +21,7 @@ public record FetchBackup(RequestId id, Kind kind, SequenceNumber sequenceNumber
         HEAD(0),
         /** A part of the state. */
         STATE(1),
-        /** Nothing: the replica need not hold the checkpoint any longer. */
+        /** Nothing: the replica need not hold the checkpoint any longer. Its empty answer confirms that. */
         END(2);
 
         private final int code;

@@ -41,6 +41,8 @@ final class PlayedReplicas implements BackupChannel {
     /** The length of all correct answers so far. */
     long askedBytes;
 
+    long losesEndsUntilMillis;
+
     private final SignedState state;
     private final PriorityQueue<InFlight> inFlight =
             new PriorityQueue<>(Comparator.comparingLong(InFlight::atMillis).thenComparingLong(InFlight::order));
@@ -74,7 +76,10 @@ final class PlayedReplicas implements BackupChannel {
     @Override
     public void send(Epoch epoch, ReplicaId to, FetchBackup fetch) {
         if (fetch.kind() == FetchBackup.Kind.END) {
-            released.add(to.value());
+            if (nowMillis >= losesEndsUntilMillis) {
+                released.add(to.value());
+                deliver(new BackupPart(to, fetch.id(), Bytes.EMPTY), DELAY_MILLIS);
+            }
         } else if (epoch.equals(cluster().epoch())) {
             BackupPart correct = correctAnswer(to, fetch);
             askedBytes += correct.content().length();

@@ -107,6 +107,25 @@ class RunningBackupTest {
     }
 
     @Test
+    void lostEndsAreRepeatedSoThatTheNextBackupNeedNotWait() throws Exception {
+        replicas.losesEndsUntilMillis = 300;
+
+        assertTakesTheState();
+
+        assertThat(replicas.released).containsExactly(0, 1, 2, 3);
+        assertThat(replicas.nowMillis()).isLessThan(500);
+    }
+
+    @Test
+    void aBackupSucceedsEvenIfNoEndIsConfirmed() throws Exception {
+        replicas.losesEndsUntilMillis = Long.MAX_VALUE;
+
+        assertTakesTheState();
+
+        assertThat(replicas.nowMillis()).isLessThan(3_000);
+    }
+
+    @Test
     void aManifestInPagesArrives() throws Exception {
         int count = (1 << 16) + 1;
         Bytes chunk = text("c");

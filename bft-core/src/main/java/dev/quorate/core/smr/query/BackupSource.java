@@ -141,6 +141,7 @@ final class BackupSource {
             send(new BackupPart(self, fetch.id(), Bytes.EMPTY));
         } else if (fetch.kind() == FetchBackup.Kind.END) {
             replaceHold(null);
+            send(new BackupPart(self, fetch.id(), Bytes.EMPTY));
         } else {
             hold.askedAtTick = tick;
             hold.isUsed = true;

@@ -141,7 +141,8 @@ class BackupSourceTest {
         assertThat(head(FIRST, 256).content()).as("another checkpoint").isEqualTo(Bytes.EMPTY);
         assertThat(checkpoints.states().leased()).containsExactly(seq(128));
 
-        assertThat(send(FIRST, Kind.END, 128, 0, List.of())).isEmpty();
+        assertThat(answerIn(send(FIRST, Kind.END, 128, 0, List.of())))
+                .isEqualTo(new BackupPart(SELF, FIRST, Bytes.EMPTY));
         assertThat(checkpoints.states().all()).containsOnlyKeys(seq(256));
     }
 
