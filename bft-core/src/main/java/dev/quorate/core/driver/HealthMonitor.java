@@ -73,12 +73,12 @@ public final class HealthMonitor {
         return last.healthAt(last.at() + blockedNanos, serviceBusyNanos.getAsLong());
     }
 
-    /** None if the rounds no longer hear them. */
-    List<ReplicaId> workingPeers() {
+    /** By their ids in {@code config}. None if the rounds no longer hear them. */
+    List<ReplicaId> workingPeers(ClusterConfig config) {
         Verdict last = verdict;
         return last == null || last.isStale(clock.getAsLong()) || !isRunning.getAsBoolean()
                 ? List.of()
-                : last.workingPeers();
+                : last.workingPeersIn(config);
     }
 
     /** Logs a change of health. Not from the rounds, which may be what is blocked. */

@@ -152,7 +152,7 @@ public final class Rounds {
                 epoch.membership().config().epoch().code(),
                 driver.lifecycle().supportedVersions(),
                 driver.health().health(),
-                driver.health().workingPeers());
+                driver.health().workingPeers(epoch.membership().config()));
     }
 
     // --- a round

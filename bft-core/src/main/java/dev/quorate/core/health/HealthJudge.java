@@ -36,12 +36,22 @@ public final class HealthJudge {
     /**
      * The result of a judgement.
      *
+     * @param config of the epoch in which it was made
      * @param workingPeers see {@link dev.quorate.core.ReplicaStatus#workingPeers}
      * @param since when {@code health} began
      * @param at when it was made
      * @param grace the grace period
      */
-    public record Verdict(ReplicaHealth health, List<ReplicaId> workingPeers, long since, long at, long grace) {
+    public record Verdict(
+            ClusterConfig config, ReplicaHealth health, List<ReplicaId> workingPeers, long since, long at, long grace) {
+        /** The working peers by their ids in another epoch. A verdict outlasts its epoch by a moment, and ids may change then. */
+        public List<ReplicaId> workingPeersIn(ClusterConfig other) {
+            return workingPeers.stream()
+                    .flatMap(id -> other.replicaNumbered(config.replica(id).number()).stream())
+                    .map(ClusterConfig.ReplicaInfo::id)
+                    .toList();
+        }
+
         /**
          * The health at a later time. A thread that is blocked cannot say so itself.
          *
@@ -135,7 +145,7 @@ public final class HealthJudge {
             health = found;
             healthSince = now;
         }
-        return new Verdict(health, workingPeers(), healthSince, now, grace);
+        return new Verdict(config, health, workingPeers(), healthSince, now, grace);
     }
 
     private ReplicaHealth find(ProtocolStatus status, boolean hasDiverged, long now) {

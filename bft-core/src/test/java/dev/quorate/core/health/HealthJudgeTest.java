@@ -11,6 +11,7 @@ import static dev.quorate.core.ReplicaHealth.STALLED;
 import static dev.quorate.core.ReplicaHealth.STARTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
@@ -166,6 +167,17 @@ class HealthJudgeTest {
         stable = 64;
         assertThat(next(0)).isEqualTo(READY);
         assertThat(after(5, 64)).isEqualTo(NO_QUORUM);
+    }
+
+    @Test
+    void aVerdictOfTheLastEpochNamesThePeersByTheirNewIds() {
+        ClusterConfig five = TestCluster.pbft(5).config();
+        ClusterConfig four = ClusterChange.of(five).removeReplica(id(1)).next();
+        judge.enter(five);
+        next(0, 0, 0);
+
+        assertThat(verdictAt(0).workingPeersIn(five)).containsExactly(id(1), id(2));
+        assertThat(verdictAt(0).workingPeersIn(four)).as("formerly replica 2").containsExactly(id(1));
     }
 
     @Test
