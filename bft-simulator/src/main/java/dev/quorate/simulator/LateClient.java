@@ -45,7 +45,7 @@ final class LateClient implements SimNetwork.Node {
     /** It is admitted. */
     void start(ClusterConfig current) {
         left = OPERATIONS;
-        session = SessionRun.unwatched(world, id, current, (ticket, result) -> ended());
+        session = SessionRun.unwatched(world, id, 1, current, (ticket, result) -> ended());
         invoke();
     }
 

@@ -48,6 +48,7 @@ final class Run {
     private final SimCluster cluster;
     private final Set<Capability> capabilities;
     private final FaultInjector injector;
+    private final Optional<Backups> backups;
 
     /** How many results correct clients have accepted since the last round began. */
     private int results;
@@ -58,15 +59,21 @@ final class Run {
         this.cluster = cluster;
         this.capabilities = capabilities;
         this.injector = new FaultInjector(world, cluster.everybody(), cluster::replica, cluster::setClock);
+        this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
         world.observe(new WaitingClients(world, plan, cluster, injector::calmSinceNanos, this::complain)::observe);
         world.observe(observation -> results += observation instanceof Observation.Completed ? 1 : 0);
     }
 
     /** Runs to the end, or to the first violation. */
-    void execute() {
+    void execute(boolean probesHealth) {
+        HealthProbes probes = new HealthProbes(world, plan, cluster, injector);
+        if (probesHealth) {
+            probes.start();
+        }
         world.network().setConditions(plan.conditions());
         plan.faults().forEach(injector::schedule);
         cluster.start();
+        backups.ifPresent(it -> it.runUnderFaults(plan.faultPhaseNanos()));
         runUntil(plan.faultPhaseNanos());
         heal();
         long patience = excuse().isPresent() ? EXCUSED_NANOS : patience();
@@ -82,6 +89,8 @@ final class Run {
             complain(this::unrecovered);
         } else if (!watchersCatchUp()) {
             complain(() -> "watchers were not told in the end what these replicas have executed: " + standings());
+        } else if (!replicasCatchUpAfterBackups()) {
+            complain(this::uneven);
         } else if (plan.hasStrategies() || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
             cluster.stopLiars();
             injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
@@ -91,6 +100,17 @@ final class Run {
         runUntil(world.now() + CATCH_UP_NANOS, () -> !core().stream().allMatch(Run::isBelowStable));
         sampleAll();
         world.finish();
+        // The other checkers have judged the end first, because they want to see all correct replicas up.
+        if (probesHealth
+                && world.violation().isEmpty()
+                && exceededModel().or(this::excuse).isEmpty()) {
+            probes.runOutage(this::runUntil).ifPresent(world::violated);
+        }
+    }
+
+    private boolean replicasCatchUpAfterBackups() {
+        backups.flatMap(it -> it.runInARow(patience())).ifPresent(this::complain);
+        return backups.isEmpty() || replicasCatchUp();
     }
 
     /**

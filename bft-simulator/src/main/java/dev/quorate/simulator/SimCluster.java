@@ -25,6 +25,7 @@ import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.MapPlan;
+import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Ending;
@@ -68,6 +69,8 @@ final class SimCluster implements Operator.Machines {
     private final List<SimClient> activeClients;
     /** Only in runs in which the configuration changes. */
     private Optional<Operator> operator = Optional.empty();
+
+    private final Optional<BackupClient> backupClient;
 
     private ClusterConfig inForce;
 
@@ -123,6 +126,24 @@ final class SimCluster implements Operator.Machines {
             }
         }
         activeClients = new ArrayList<>(clients.subList(0, plan.activeClients()));
+        backupClient = inForce.clients().stream()
+                .filter(ClusterConfig.ClientInfo::mayBackUp)
+                .findFirst()
+                .map(client -> new BackupClient(world, client.id()));
+        backupClient.ifPresent(client -> {
+            everybody.add(client.peer());
+            world.network().attach(client.peer(), client);
+        });
+    }
+
+    /** Empty in a run without backups. */
+    Optional<BackupClient> backupClient() {
+        return backupClient;
+    }
+
+    /** Has the operator make one more change, if the run has one and it is done with the others. */
+    void change(PlannedChange change) {
+        operator.filter(Operator::isDone).ifPresent(one -> one.start(List.of(change)));
     }
 
     /** Some operations as long as may be, whatever they mean then: enough for one flood to fill a window. */

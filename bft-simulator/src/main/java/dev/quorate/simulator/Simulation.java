@@ -1,6 +1,7 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Protocol;
@@ -57,6 +58,7 @@ import java.util.function.Supplier;
  */
 public final class Simulation {
     private static final int KEPT_EVENTS = 400;
+    private static final double SHARE_WITH_BACKUPS = 0.25;
 
     private final Supplier<? extends ReplicatedService> services;
     private final OperationGenerator operations;
@@ -167,7 +169,8 @@ public final class Simulation {
 
     /**
      * Leaves out the hardships: unusual limits, a network that stays slow or broken, faults of the service, faults at
-     * protocol events, strategies, slowdowns, upgrades, and maps that were not asked for. The rest of each seed's plan stays the same.
+     * protocol events, strategies, slowdowns, upgrades, backups, probes of health, and maps that were not asked for.
+     * The rest of each seed's plan stays the same.
      */
     public Simulation mild() {
         this.mild = true;
@@ -262,7 +265,7 @@ public final class Simulation {
                 operations,
                 operation -> plan.fastReads() && reads.test(operation),
                 faultyOperations.orElse(operations));
-        new Run(world, plan, cluster, capabilities).execute();
+        new Run(world, plan, cluster, capabilities).execute(!mild);
         return result(world, plan, checkers);
     }
 
@@ -277,22 +280,24 @@ public final class Simulation {
         int atFirst = plan.clients().size()
                 + plan.byzantineClients()
                 + (plan.changes().isEmpty() ? 0 : 1);
+        Versions versions = firstVersions(seed);
+        boolean hasBackups = hasBackups(seed, plan, versions);
         Members all = Members.create(
                 seed,
                 plan.protocol(),
                 plan.signatureScheme(),
                 plan.replicas(),
                 plan.spares(),
-                atFirst + plan.newClients(),
+                atFirst + plan.newClients() + (hasBackups ? 1 : 0),
                 plan.limits(),
                 plan.fastReads());
+        List<ClientInfo> admitted = new ArrayList<>(all.config().clients().subList(0, atFirst));
+        if (hasBackups) {
+            ClientInfo last = all.config().clients().get(all.clients().size() - 1);
+            admitted.add(new ClientInfo(last.id(), last.key(), true));
+        }
         Members members = new Members(
-                all.config().toBuilder()
-                        .clients(all.config().clients().subList(0, atFirst))
-                        .versions(firstVersions(seed))
-                        .build(),
-                all.replicas(),
-                all.clients());
+                all.config().toBuilder().clients(admitted).versions(versions).build(), all.replicas(), all.clients());
         return new World(
                 seed,
                 members,
@@ -300,6 +305,14 @@ public final class Simulation {
                 keyring,
                 new RunServices(services, plan)::forReplica,
                 new Journal(KEPT_EVENTS));
+    }
+
+    /** Not in runs with strategies: one more client might replace their faulty primary by chance. */
+    private boolean hasBackups(Seed seed, RunPlan plan, Versions versions) {
+        return !mild
+                && !plan.hasStrategies()
+                && versions.has(Versions.Feature.BACKUPS)
+                && seed.stream("swarm: backups").chance(SHARE_WITH_BACKUPS);
     }
 
     /**

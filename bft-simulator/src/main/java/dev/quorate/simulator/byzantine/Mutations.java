@@ -4,6 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
@@ -133,6 +134,8 @@ final class Mutations {
                     : new ReadReply(sender, r.read(), r.stamp(), Answer.whole(wrong(r.answer(), random)));
         } else if (message instanceof ProofReply p) {
             return new ProofReply(sender, p.fetch(), wrong(p.result(), random));
+        } else if (message instanceof BackupPart p) {
+            return new BackupPart(sender, p.fetch(), digest(random).toBytes());
         } else if (message instanceof WatchReply w) {
             return new WatchReply(sender, w.watch(), WatchLies.wrong(w.content(), random));
         } else if (message instanceof MinPrepare p) {
@@ -222,6 +225,8 @@ final class Mutations {
             return new ProofReply(sender, p.fetch(), p.result());
         } else if (message instanceof WatchReply w) {
             return new WatchReply(sender, w.watch(), w.content());
+        } else if (message instanceof BackupPart p) {
+            return new BackupPart(sender, p.fetch(), p.isBusy(), p.content(), p.handovers());
         } else if (message instanceof Stable s) {
             return new Stable(sender, s.certificate());
         } else if (message instanceof MinPrepare p) {

@@ -25,6 +25,8 @@ public enum Invariant {
     WHOLE_MAPS,
     TRUE_PROOFS,
     TRUE_WATCHES,
+    TRUE_BACKUPS,
+    TRUE_HEALTH,
 
     // Evidence
     MAKES_VALID,

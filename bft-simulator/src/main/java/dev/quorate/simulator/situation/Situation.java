@@ -99,6 +99,7 @@ public enum Situation {
     RESULT_FORGOTTEN("client learns that its result is no longer kept"),
     RESULT_TOO_LARGE("client learns that its result is too large"),
     FAST_READ("read completes without being ordered"),
+    BACKUP_COMPLETED("client completes a backup"),
     CLIENT_CATCHES_LIAR("client finds a replica faulty"),
     CLIENT_CLOCK_SET_BACK("client opens a session with a lower id, because its clock was set back"),
     CLIENT_REMOVED("client was removed");

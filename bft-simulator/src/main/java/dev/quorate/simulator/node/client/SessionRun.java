@@ -11,6 +11,7 @@ import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.driver.ClientDriver;
 import dev.quorate.core.driver.ClientHost;
 import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
@@ -78,9 +79,10 @@ public final class SessionRun {
         this(world, client, session, world.members().config(), world::show, listener);
     }
 
-    /** The first session of a client that starts from a later configuration. The checkers take its requests for a faulty client's. */
-    public static SessionRun unwatched(World world, ClientId client, ClusterConfig config, Listener listener) {
-        return new SessionRun(world, client, 1, config, observation -> {}, listener);
+    /** A session of a client that may start from a later configuration. The checkers take its requests for a faulty client's. */
+    public static SessionRun unwatched(
+            World world, ClientId client, long session, ClusterConfig config, Listener listener) {
+        return new SessionRun(world, client, session, config, observation -> {}, listener);
     }
 
     private SessionRun(
@@ -163,6 +165,17 @@ public final class SessionRun {
     public void change(long ticket, Bytes change) {
         notForService.add(ticket);
         handle(new ClientEvent.Invoke(ticket, change, Request.Kind.CHANGE));
+    }
+
+    /** Asks the replicas to hold a checkpoint for a backup; {@code ticket} names the invocation. */
+    public void orderBackup(long ticket, Bytes fingerprint) {
+        notForService.add(ticket);
+        handle(new ClientEvent.Invoke(ticket, fingerprint, Request.Kind.CHECKPOINT));
+    }
+
+    /** Asks a replica for a part of that checkpoint. {@link Listener#answered} gets the answer. */
+    public void fetchBackup(ReplicaId from, FetchBackup fetch) {
+        world.network().send(new Packet(peer, core().sealer().seal(fetch).frame()), places.of(from));
     }
 
     /** Asks for a proof; {@code ticket} names the invocation. */

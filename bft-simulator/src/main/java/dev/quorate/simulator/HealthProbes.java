@@ -1,0 +1,145 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.check.HealthChecker;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.FaultInjector;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.journal.SimEvent;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Probes the correct replicas throughout a run, as a monitor would, and tells the {@link HealthChecker} the truth about them. */
+final class HealthProbes {
+    private static final long PERIOD_NANOS = 250_000_000;
+    private static final long PATIENCE_NANOS = 60_000_000_000L;
+
+    /** Most runs are shorter than the grace period. So many of them get an outage that outlasts it. */
+    private static final double SHARE_WITH_OUTAGE = 0.2;
+
+    private final World world;
+    private final RunPlan plan;
+    private final SimCluster cluster;
+    private final FaultInjector injector;
+    private final HealthChecker checker;
+
+    /** The replicas that were rejoining at the last probe, and whose REJOINs no fault could hide. */
+    private List<Peer> rejoining = List.of();
+
+    HealthProbes(World world, RunPlan plan, SimCluster cluster, FaultInjector injector) {
+        this.world = world;
+        this.plan = plan;
+        this.cluster = cluster;
+        this.injector = injector;
+        this.checker = new HealthChecker(plan.clockRates().stream().reduce(1.0, Math::max));
+    }
+
+    void start() {
+        // Arrivals count, not the sender's state: a link may hold frames back for long, and a liar may send anything.
+        world.journal().listen(event -> {
+            if (event instanceof SimEvent.Delivered frame
+                    && frame.from() instanceof Peer.OfReplica
+                    && !rejoining.contains(frame.from())) {
+                checker.heard(frame.from(), frame.to(), frame.atNanos());
+            }
+        });
+        // A new epoch may have ended a rejoin, so replicas rightly forget the REJOINs of the old one.
+        world.observe(observation -> {
+            if (observation instanceof Observation.Began began) {
+                rejoining.forEach(peer -> checker.heard(peer, new Peer.OfReplica(began.replica()), world.now()));
+            }
+        });
+        probe();
+    }
+
+    private void probe() {
+        boolean isCalm = injector.calmSinceNanos() < world.now();
+        rejoining = cluster.convalescents().stream()
+                .filter(replica -> isCalm
+                        && replica.status().flatMap(ProtocolStatus::rejoining).isPresent())
+                .map(SimReplica::peer)
+                .toList();
+        for (SimReplica replica : cluster.correctReplicas()) {
+            if (replica.isPaused()) {
+                // It answers no probe, and resumes with the verdict that it had.
+                cluster.everybody().forEach(peer -> checker.heard(peer, replica.peer(), world.now()));
+            } else {
+                report(replica).flatMap(it -> checker.tooGood(it, world.now())).ifPresent(world::violated);
+            }
+        }
+        world.scheduler().after(PERIOD_NANOS, this::probe);
+    }
+
+    private static Optional<HealthChecker.Report> report(SimReplica replica) {
+        return replica.config()
+                .map(config -> new HealthChecker.Report(
+                        config,
+                        new Places(config).all(),
+                        replica.reportedStatus().orElseThrow()));
+    }
+
+    /**
+     * The last phase of some runs: the replicas have to become ready, and then some of them crash for good.
+     *
+     * @return what went wrong, if anything
+     */
+    Optional<Violation> runOutage(Stepper stepper) {
+        Randomness random = world.seed().stream("swarm: outage");
+        if (!random.chance(SHARE_WITH_OUTAGE)) {
+            return Optional.empty();
+        }
+        cluster.stopLiars();
+        injector.mendLinks();
+        return settle(stepper).or(() -> {
+            List<SimReplica> correct = random.shuffled(cluster.correctReplicas());
+            int count =
+                    random.chance(0.6) ? 1 : random.between(1, cluster.config().f() + 1);
+            correct.stream().limit(count).forEach(replica -> crash(replica, random.chance(0.5)));
+            stepper.runUntil(world.now() + checker.toleranceNanos() + 2 * PERIOD_NANOS, () -> false);
+            return settle(stepper);
+        });
+    }
+
+    /** @param isNoticed whether its connections break. If its machine loses power, they only fall silent */
+    private void crash(SimReplica replica, boolean isNoticed) {
+        world.note("outage at the end", replica.id(), "is down from now on");
+        replica.crash();
+        if (isNoticed) {
+            cluster.everybody().forEach(other -> world.network().disconnect(replica.peer(), other));
+        }
+    }
+
+    private Optional<Violation> settle(Stepper stepper) {
+        long deadline = world.now() + PATIENCE_NANOS;
+        while (world.violation().isEmpty() && world.now() < deadline && tooBad().isPresent()) {
+            stepper.runUntil(world.now() + PERIOD_NANOS, () -> false);
+        }
+        return tooBad();
+    }
+
+    private Optional<Violation> tooBad() {
+        return cluster.correctReplicas().stream()
+                .flatMap(replica -> report(replica).stream())
+                .flatMap(report -> HealthChecker.tooBad(report, working(report)).stream())
+                .findFirst();
+    }
+
+    /** A replica that has recovered from a fault works again, but its peers may rightly remember that it was wrong. */
+    private List<Peer> working(HealthChecker.Report report) {
+        List<Peer> caught = report.status().faulty().stream()
+                .map(new Places(report.config())::of)
+                .toList();
+        Stream<SimReplica> recovered = cluster.convalescents().stream()
+                .filter(replica -> !caught.contains(replica.peer()) && !rejoining.contains(replica.peer()));
+        return Stream.concat(cluster.correctReplicas().stream().filter(SimReplica::isUp), recovered)
+                .map(SimReplica::peer)
+                .toList();
+    }
+}

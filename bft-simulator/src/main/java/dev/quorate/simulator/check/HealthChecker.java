@@ -1,0 +1,118 @@
+package dev.quorate.simulator.check;
+
+import static java.util.function.Predicate.not;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.wire.Peer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Checks {@code true-health}: compares what a correct replica reports with what the simulation knows. Replicas are named by their
+ * machines, which stay the same across epochs. Not thread-safe.
+ */
+public final class HealthChecker {
+    private static final long SECOND = 1_000_000_000;
+    private static final int INTERVALS_OF_GRACE = 5;
+
+    /** A verdict is a little older than the report that has it, and the simulation looks only now and then. */
+    private static final long SLACK_NANOS = SECOND;
+
+    /**
+     * What a replica reports.
+     *
+     * @param machines of the replicas of {@code config}, by id
+     */
+    public record Report(ClusterConfig config, List<Peer> machines, ReplicaStatus status) {
+        private Peer self() {
+            return machine(status.replica());
+        }
+
+        private Peer machine(ReplicaId id) {
+            return machines.get(id.value());
+        }
+
+        private long othersAmong(Predicate<Peer> which) {
+            return machines.stream().filter(which).filter(not(self()::equals)).count();
+        }
+
+        private int quorum() {
+            return Quorums.of(config).q();
+        }
+
+        private Violation violated(String what) {
+            return Invariant.TRUE_HEALTH.violated(self() + " " + what + ". It reports " + status + ".");
+        }
+    }
+
+    private record Link(Peer from, Peer to) {}
+
+    private final double slowestClock;
+
+    /** When a replica last had a reason to believe that a peer votes. Looked up only, never iterated over. */
+    private final Map<Link, Long> heardAt = new HashMap<>();
+
+    /** The longest of all epochs so far. */
+    private long graceNanos = INTERVALS_OF_GRACE * SECOND;
+
+    /** @param slowestClock how long a second of the slowest clock takes */
+    public HealthChecker(double slowestClock) {
+        this.slowestClock = slowestClock;
+    }
+
+    /** From now on, {@code to} may believe for a grace period that {@code from} votes. */
+    public void heard(Peer from, Peer to, long nowNanos) {
+        heardAt.put(new Link(from, to), nowNanos);
+    }
+
+    /** How long a report may be out of date, in virtual time. */
+    public long toleranceNanos() {
+        return (long) (slowestClock * (graceNanos + SLACK_NANOS));
+    }
+
+    /** A violation if the report rests on a peer that has been silent or rejoining for too long. */
+    public Optional<Violation> tooGood(Report report, long nowNanos) {
+        long interval =
+                report.config().limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos();
+        graceNanos = Math.max(graceNanos, INTERVALS_OF_GRACE * interval);
+        Predicate<Peer> isHeard = peer ->
+                heardAt.getOrDefault(new Link(peer, report.self()), Long.MIN_VALUE) >= nowNanos - toleranceNanos();
+        long heard = report.othersAmong(isHeard);
+        String tooFew = ", but has heard only " + heard + " voting peers within the grace period";
+        if (report.status().health().isReady() && heard + 1 < report.quorum()) {
+            return Optional.of(report.violated("is ready" + tooFew));
+        } else if (ClusterHealth.mayStop(report.config(), report.status()) && heard < report.quorum()) {
+            return Optional.of(report.violated("may stop" + tooFew));
+        }
+        return report.status().workingPeers().stream()
+                .map(report::machine)
+                .filter(not(isHeard))
+                .findFirst()
+                .map(peer -> report.violated(
+                        "says that " + peer + " works, which has been silent or rejoining beyond the grace period"));
+    }
+
+    /**
+     * A violation if the report of a settled cluster is worse than the truth.
+     *
+     * @param working the replicas that run, vote and reach each other
+     */
+    public static Optional<Violation> tooBad(Report report, Collection<Peer> working) {
+        long others = report.othersAmong(working::contains);
+        String enough = ", though " + others + " of its peers work";
+        if (others + 1 >= report.quorum() && !report.status().health().isReady()) {
+            return Optional.of(report.violated("does not become ready" + enough));
+        } else if (others >= report.quorum() && !ClusterHealth.mayStop(report.config(), report.status())) {
+            return Optional.of(report.violated("may not stop" + enough));
+        }
+        return Optional.empty();
+    }
+}
