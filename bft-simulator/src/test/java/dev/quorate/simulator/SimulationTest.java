@@ -6,9 +6,11 @@ import dev.quorate.core.Protocol;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What runs are like; that they keep every invariant is in {@link SimulationPropertiesTest}. */
 final class SimulationTest {
@@ -50,6 +52,7 @@ final class SimulationTest {
 
     @Test
     @Tag("long")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES) // Its 121 runs share the cores with all other tests.
     void runsMeetFaultsOfEveryKind() {
         Coverage all = new Coverage();
         for (long seed = 200; seed < 260; seed++) {

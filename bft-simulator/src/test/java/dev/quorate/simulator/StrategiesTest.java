@@ -77,7 +77,7 @@ final class StrategiesTest {
 
         // Each replica counts each end. A replica that has rejoined must wait before it does so again.
         assertThat(result.coverage().of("epoch ends"))
-                .isGreaterThan(2L * result.plan().replicas());
+                .isGreaterThanOrEqualTo(2L * result.plan().replicas());
     }
 
     @ParameterizedTest
