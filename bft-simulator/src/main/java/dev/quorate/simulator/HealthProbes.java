@@ -25,7 +25,6 @@ final class HealthProbes {
     private static final double SHARE_WITH_OUTAGE = 0.2;
 
     private final World world;
-    private final RunPlan plan;
     private final SimCluster cluster;
     private final FaultInjector injector;
     private final HealthChecker checker;
@@ -35,7 +34,6 @@ final class HealthProbes {
 
     HealthProbes(World world, RunPlan plan, SimCluster cluster, FaultInjector injector) {
         this.world = world;
-        this.plan = plan;
         this.cluster = cluster;
         this.injector = injector;
         this.checker = new HealthChecker(plan.clockRates().stream().reduce(1.0, Math::max));

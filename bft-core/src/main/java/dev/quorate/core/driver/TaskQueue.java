@@ -13,7 +13,6 @@ final class TaskQueue {
     }
 
     private final Deque<Task> waiting = new ArrayDeque<>();
-    private final Runnable ended = () -> begin(next());
     private boolean isBusy;
 
     void add(Task task) {
@@ -37,6 +36,6 @@ final class TaskQueue {
 
     /** Without the lock, because a host may perform a job at once. */
     private void begin(Optional<Task> task) {
-        task.ifPresent(next -> next.begin(ended));
+        task.ifPresent(next -> next.begin(() -> begin(next())));
     }
 }

@@ -40,7 +40,7 @@ public final class BackupsChecker {
         return acknowledged;
     }
 
-    /** @param notBefore what {@link #acknowledged} returned when the backup began */
+    /** Returns what is wrong with a backup. {@code notBefore} is what {@link #acknowledged} returned when it began. */
     public Optional<Violation> judge(byte[] file, ClusterConfig trusted, SequenceNumber notBefore) {
         try {
             Trust trust = Trust.in(trusted);

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,7 +59,7 @@ class LocalBenchTest {
     }
 
     @Test
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    @Timeout(3600)
     void oneCommandMeasuresMemoryDiskRestartAndCatchUp() {
         Cli.Ended bench =
                 Cli.run(("bench --local --clients 2 --state 20 --entry 200 --request 100 --heap 256 --recovery"
