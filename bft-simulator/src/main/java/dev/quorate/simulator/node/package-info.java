@@ -1,6 +1,5 @@
 /**
- * The replicas of a run: drivers of the production state machines in virtual time, with virtual disks, service
- * threads, timers and clocks.
+ * The replicas of a run: hosts of production's driver, with virtual disks, lanes and clocks.
  *
  * <p>API level: internal.
  */
