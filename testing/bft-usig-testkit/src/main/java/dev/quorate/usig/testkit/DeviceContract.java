@@ -63,7 +63,9 @@ public interface DeviceContract extends HasWorkbench {
         Thread caller = new Thread(task, "interrupted-caller");
         caller.start();
         calling.await();
-        caller.interrupt();
+        if (!beforeTheCall) {
+            caller.interrupt();
+        }
         return Expectations.resultOf(task);
     }
 
