@@ -48,10 +48,12 @@ final class HealthProbes {
                 checker.heard(frame.from(), frame.to(), frame.atNanos());
             }
         });
-        // A new epoch may have ended a rejoin, so replicas rightly forget the REJOINs of the old one.
         world.observe(observation -> {
             if (observation instanceof Observation.Began began) {
-                rejoining.forEach(peer -> checker.heard(peer, new Peer.OfReplica(began.replica()), world.now()));
+                Peer replica = new Peer.OfReplica(began.replica());
+                checker.entered(replica, began.config(), world.now());
+                // A new epoch may have ended a rejoin, so replicas rightly forget the REJOINs of the old one.
+                rejoining.forEach(peer -> checker.heard(peer, replica, world.now()));
             }
         });
         probe();

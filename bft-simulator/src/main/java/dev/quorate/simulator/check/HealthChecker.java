@@ -8,7 +8,9 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.wire.Peer;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +57,15 @@ public final class HealthChecker {
 
     private record Link(Peer from, Peer to) {}
 
+    private record Entry(int quorum, long atNanos) {}
+
     private final double slowestClock;
 
     /** When a replica last had a reason to believe that a peer votes. Looked up only, never iterated over. */
     private final Map<Link, Long> heardAt = new HashMap<>();
+
+    /** The epochs that each replica has entered, the newest first. Looked up only. */
+    private final Map<Peer, Deque<Entry>> entries = new HashMap<>();
 
     /** The longest of all epochs so far. */
     private long graceNanos = INTERVALS_OF_GRACE * SECOND;
@@ -71,6 +78,24 @@ public final class HealthChecker {
     /** From now on, {@code to} may believe for a grace period that {@code from} votes. */
     public void heard(Peer from, Peer to, long nowNanos) {
         heardAt.put(new Link(from, to), nowNanos);
+    }
+
+    /** A replica begins an epoch. */
+    public void entered(Peer replica, ClusterConfig config, long nowNanos) {
+        entries.computeIfAbsent(replica, first -> new ArrayDeque<>())
+                .push(new Entry(Quorums.of(config).q(), nowNanos));
+    }
+
+    /** A verdict outlasts its epoch by a moment, so it may rest on the smaller quorum of an epoch that has just ended. */
+    private int smallestRecentQuorum(Report report, long nowNanos) {
+        int smallest = report.quorum();
+        for (Entry entry : entries.getOrDefault(report.self(), new ArrayDeque<>())) {
+            smallest = Math.min(smallest, entry.quorum());
+            if (entry.atNanos() < nowNanos - slowestClock * SLACK_NANOS) {
+                break;
+            }
+        }
+        return smallest;
     }
 
     /** How long a report may be out of date, in virtual time. */
@@ -87,7 +112,7 @@ public final class HealthChecker {
                 heardAt.getOrDefault(new Link(peer, report.self()), Long.MIN_VALUE) >= nowNanos - toleranceNanos();
         long heard = report.othersAmong(isHeard);
         String tooFew = ", but has heard only " + heard + " voting peers within the grace period";
-        if (report.status().health().isReady() && heard + 1 < report.quorum()) {
+        if (report.status().health().isReady() && heard + 1 < smallestRecentQuorum(report, nowNanos)) {
             return Optional.of(report.violated("is ready" + tooFew));
         } else if (ClusterHealth.mayStop(report.config(), report.status()) && heard < report.quorum()) {
             return Optional.of(report.violated("may stop" + tooFew));

@@ -82,6 +82,19 @@ final class HealthCheckerTest {
     }
 
     @Test
+    void aVerdictMayRestOnTheQuorumOfAnEpochThatHasJustEnded() {
+        ClusterConfig smaller = Members.create(
+                        new Seed(0), Protocol.MINBFT, SimulatedSignatures.NAME, 3, 1, Limits.defaults())
+                .config();
+        HealthChecker checker = hearing(1, 1);
+        checker.entered(ALL.get(0), smaller, 0);
+        checker.entered(ALL.get(0), CONFIG, 10 * SECOND);
+
+        assertThat(checker.tooGood(report(READY, 1), 10 * SECOND + 1)).isEmpty();
+        assertThat(words(checker.tooGood(report(READY, 1), 12 * SECOND))).contains("is ready, but");
+    }
+
+    @Test
     void theGracePeriodIsMeasuredByTheSlowestClock() {
         assertThat(hearing(1).tooGood(report(READY, 1, 2, 3), 5 * SECOND)).isEmpty();
         assertThat(hearing(2).tooGood(report(READY, 1, 2, 3), 10 * SECOND)).isEmpty();
