@@ -16,7 +16,7 @@ public interface Host {
     /** The work of a {@link Job}. */
     @FunctionalInterface
     interface Step {
-        /** Returns how the driver goes on. */
+        /** Does the work that may block, and returns what the driver does next. */
         Runnable perform() throws IOException;
     }
 
@@ -26,15 +26,15 @@ public interface Host {
     /** Milliseconds since 1970. */
     long wallClockMillis();
 
-    /** At least 16 bytes that nobody else can guess, and others at each call. */
+    /** Returns at least 16 unpredictable bytes. Each call returns new ones. */
     Bytes secret();
 
     /** A round may be due earlier than {@link ReplicaDriver#nextDueNanos} has said. On any thread, and it must not block. */
     void wake();
 
     /**
-     * Performs a step on the job's lane, and then runs what it returns. Either may happen at once or later. A lane gets its next job
-     * only after that. If a step throws, the host has to {@linkplain ReplicaDriver#end end} the driver. On any lane.
+     * Performs a step on the job's lane, and then runs what it returns. Either may happen at once or later. What it returns may
+     * give the lane its next job. If a step throws, the host has to {@linkplain ReplicaDriver#end end} the driver. On any lane.
      */
     void run(Job job, Step step);
 

@@ -1,6 +1,7 @@
 package dev.quorate.core.driver;
 
 import dev.quorate.core.ConfigException;
+import java.io.IOException;
 
 /** The kinds of work that may block, and that a driver therefore gives to its {@link Host}. */
 public enum Job {
@@ -48,10 +49,25 @@ public enum Job {
         return lane;
     }
 
-    /** Whether its step runs none of the service's code, but only uses the store or the map's engine. */
+    /** What it means for an operator that its step has thrown {@code cause}. */
+    public String failure(Throwable cause) {
+        boolean isExpected = cause instanceof IOException || cause instanceof ConfigException;
+        return switch (lane) {
+            case SERVICE, SNAPSHOT, MAP_READS -> "the service cannot go on";
+            case USIG -> "its USIG has failed";
+            case ROUNDS -> {
+                if (!isExpected) {
+                    yield "an unexpected failure";
+                }
+                yield this == ENTER_EPOCH ? "it cannot enter the next epoch" : "its store or its USIG has failed";
+            }
+        };
+    }
+
+    /** Whether it runs on one of the service's lanes, but uses only the store or the map's engine, and none of the service's code. */
     public boolean usesStore() {
         return switch (this) {
-            case WRITE_LOG, KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP -> true;
+            case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP -> true;
             default -> false;
         };
     }

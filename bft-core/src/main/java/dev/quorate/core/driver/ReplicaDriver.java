@@ -63,7 +63,7 @@ public final class ReplicaDriver {
         next.connect();
         rounds = next;
         if (hasEnded) {
-            next.drop(); // Whoever ended the driver meanwhile has seen the epoch before.
+            next.drop(); // Another thread called end() meanwhile, and may have dropped only the previous epoch.
         }
     }
 

@@ -25,7 +25,7 @@ final class VirtualLanes {
 
     /** Whether the service hangs in whatever it is doing. */
     private boolean hanging;
-    /** What comes to its end once the service does not hang any more. */
+    /** The steps that wait until the service stops hanging. */
     private final Deque<Runnable> hung = new ArrayDeque<>();
 
     VirtualLanes(World world, SimReplica replica, ProcessRun process, Randomness random) {
@@ -52,7 +52,7 @@ final class VirtualLanes {
         }
     }
 
-    /** From now on the service comes to the end of nothing. */
+    /** From now on, no step of the service returns. */
     void hang() {
         hanging = true;
     }
@@ -121,12 +121,8 @@ final class VirtualLanes {
     private void fail(Job job, Throwable cause) {
         if (cause instanceof StoreException) {
             replica.stop("its store failed: " + cause.getMessage());
-        } else if (job == Job.ENTER_EPOCH) {
-            replica.halt("it cannot enter the next epoch: " + cause.getMessage());
-        } else if (job.lane() == Job.Lane.ROUNDS || job.lane() == Job.Lane.USIG) {
-            replica.halt("its USIG failed: " + cause.getMessage());
         } else {
-            replica.halt("the service cannot go on: " + cause);
+            replica.halt(job.failure(cause) + ": " + cause);
         }
     }
 

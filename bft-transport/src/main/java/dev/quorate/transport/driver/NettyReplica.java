@@ -79,7 +79,9 @@ public final class NettyReplica implements ControlledReplica {
     /** Null unless the protocol has halted. The replica thread tells of it, because the round may be on an event loop. */
     private volatile HaltException halt;
 
+    /** The next epoch may need another version of the service, so the log must not advise a restart with the same one. */
     private volatile boolean failedToEnter;
+
     private volatile boolean removed;
     private volatile boolean isDismissed;
     private volatile boolean leftReplay;
@@ -272,7 +274,7 @@ public final class NettyReplica implements ControlledReplica {
     private void onFailed(Job job, Throwable cause) {
         boolean isExplained = cause instanceof IOException || cause instanceof ConfigException;
         if (job == Job.ENTER_EPOCH) {
-            failedToEnter = true; // It may need another version of its service, so it must not advise the same.
+            failedToEnter = true;
         }
         if (job == Job.CERTIFY && !driver.isRunning()) {
             LOG.info("{} stops without its last UI, which its next start will find: {}", id(), cause.toString());
@@ -283,13 +285,7 @@ public final class NettyReplica implements ControlledReplica {
             LOG.error("{} cannot enter the next epoch: {}. Correct that, and restart it", id(), cause.getMessage());
             end(cause);
         } else {
-            fail(
-                    switch (job.lane()) {
-                        case ROUNDS -> isExplained ? "its store or its USIG has failed" : "an unexpected failure";
-                        case USIG -> "its USIG has failed";
-                        case SERVICE, SNAPSHOT, MAP_READS -> "the service cannot go on";
-                    },
-                    cause);
+            fail(job.failure(cause), cause);
         }
     }
 
