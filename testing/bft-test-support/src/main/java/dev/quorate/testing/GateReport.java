@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
@@ -26,7 +24,8 @@ public final class GateReport {
     /** The cases of a parameterised test count together. */
     private final Map<String, Double> seconds = new TreeMap<>();
 
-    private final SortedSet<String> skipped = new TreeSet<>();
+    /** For each reason, how many tests of each class it has skipped. */
+    private final Map<String, Map<String, Integer>> skipped = new TreeMap<>();
 
     private GateReport() {}
 
@@ -57,7 +56,10 @@ public final class GateReport {
                 .limit(SLOWEST)
                 .forEach(test -> lines.add(String.format(Locale.ROOT, "%7.1f s  %s", test.getValue(), test.getKey())));
         lines.add(skipped.isEmpty() ? "No test was skipped." : "Skipped:");
-        lines.addAll(skipped);
+        skipped.forEach((reason, classes) -> {
+            lines.add("  " + reason);
+            classes.forEach((name, count) -> lines.add(String.format(Locale.ROOT, "%7d of %s", count, name)));
+        });
         return lines;
     }
 
@@ -77,13 +79,15 @@ public final class GateReport {
     }
 
     private void add(Element test) {
-        String name = test.getAttribute("classname").replaceAll(".*\\.", "") + "."
-                + test.getAttribute("name").replaceAll("[(\\[{].*", "");
+        String type = test.getAttribute("classname").replaceAll(".*\\.", "");
         if (test.getElementsByTagName("skipped").item(0) instanceof Element skip) {
             String reason =
                     skip.getAttribute("message").isEmpty() ? skip.getTextContent() : skip.getAttribute("message");
-            skipped.add("  " + name + ": " + reason.strip().lines().findFirst().orElse("no reason is given"));
+            String firstLine = reason.strip().lines().findFirst().orElse("no reason is given");
+            skipped.computeIfAbsent(firstLine.replaceFirst("^.*Assumption failed: ", ""), first -> new TreeMap<>())
+                    .merge(type, 1, Integer::sum);
         } else {
+            String name = type + "." + test.getAttribute("name").replaceAll("[(\\[{].*", "");
             seconds.merge(name, Double.parseDouble(test.getAttribute("time")), Double::sum);
         }
     }

@@ -23,6 +23,9 @@ class GateReportTest {
               <testcase classname="a.ATest" name="twice(int)[1]" time="2"/>
               <testcase classname="a.ATest" name="twice(int)[2]" time="2.5"/>
               <testcase classname="a.ATest" name="never" time="0"><skipped message="swtpm is missing"/></testcase>
+              <testcase classname="a.ATest" name="neither" time="0">
+                <skipped>org.opentest4j.TestAbortedException: Assumption failed: swtpm is missing</skipped>
+              </testcase>
             </testsuite>""");
         Path earlier =
                 Files.writeString(reports.resolve("TEST-b.xml"), "<testcase classname='BTest' name='old' time='9'/>");
@@ -34,6 +37,7 @@ class GateReportTest {
                         "    4.5 s  ATest.twice",
                         "    3.0 s  ATest.once",
                         "Skipped:",
-                        "  ATest.never: swtpm is missing");
+                        "  swtpm is missing",
+                        "      2 of ATest");
     }
 }
