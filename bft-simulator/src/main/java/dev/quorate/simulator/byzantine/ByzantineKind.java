@@ -13,6 +13,7 @@ public enum ByzantineKind {
     DELAYS,
     REPEATS,
     REPLAYS,
+    /** Sends lies of the same type beside or instead of its messages. */
     MUTATES,
     CORRUPTS,
     FORGES,
@@ -29,7 +30,7 @@ public enum ByzantineKind {
     LIES_IN_STATE,
     TRICKLES_STATE,
     LIES_ABOUT_TIME,
-    /** Sends whatever it can assemble from signed, old and forged parts. */
+    /** Like {@link #MUTATES}, and also sends lies of any type out of the blue. */
     IMPROVISES,
 
     /** Only in runs on a map. */
@@ -114,7 +115,7 @@ public enum ByzantineKind {
             case DELAYS -> new Meddling.Delay(random.skewed(1_000_000, 2_000_000_000));
             case REPEATS -> new Meddling.Repeat(random.between(2, 4));
             case REPLAYS -> new Meddling.Replay();
-            case MUTATES -> new Meddling.Mutate(random.chance(0.5) ? 0.1 : 0.7);
+            case MUTATES -> new Improvise(random.chance(0.5) ? 0.1 : 0.7, false);
             case CORRUPTS -> new Meddling.Corrupt(0.2);
             case FORGES -> new Meddling.Forge();
             case FLOODS_FUTURE -> new Meddling.FloodFuture();
@@ -131,7 +132,7 @@ public enum ByzantineKind {
             case TRICKLES_STATE -> new Lies.TrickleState();
             case LIES_ABOUT_NODES -> new NodeLies(random.pick(List.of(0.3, 1.0)));
             case LIES_ABOUT_TIME -> new Repropose(false, true);
-            case IMPROVISES -> new Improvise(random.pick(List.of(0.02, 0.1, 0.5)));
+            case IMPROVISES -> new Improvise(random.pick(List.of(0.02, 0.1, 0.5)), true);
             case BREAKS_ORDER -> new UsigLies.BreakOrder(random.pick(List.of(0.05, 0.3, 1.0)));
             case VOTES_OUT_OF_TURN -> new UsigLies.VoteOutOfTurn();
             case CONFUSES_VIEWS -> new UsigLies.ConfuseViews();

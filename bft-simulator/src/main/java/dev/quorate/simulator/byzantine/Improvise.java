@@ -55,14 +55,19 @@ final class Improvise implements Behaviour {
             MessageType.HANDOVER);
 
     private final double chance;
+    private final boolean liesWhenIdle;
     private final Map<MessageType, List<Verified<? extends Message>>> seen = new EnumMap<>(MessageType.class);
     private View view = View.ZERO;
     private SequenceNumber position = new SequenceNumber(1);
     private long timeMillis;
 
-    /** @param chance of a lie for each message that it sends */
-    Improvise(double chance) {
+    /**
+     * @param chance of a lie for each message that it sends
+     * @param liesWhenIdle whether it also sends lies out of the blue
+     */
+    Improvise(double chance, boolean liesWhenIdle) {
         this.chance = chance;
+        this.liesWhenIdle = liesWhenIdle;
     }
 
     @Override
@@ -95,6 +100,9 @@ final class Improvise implements Behaviour {
 
     @Override
     public List<Outgoing> idle(Adversary adversary) {
+        if (!liesWhenIdle) {
+            return List.of();
+        }
         Randomness random = adversary.random();
         MessageType type = random.pick(TYPES);
         if (type.proof() == MessageType.Proof.UI && !random.chance(chance)) {

@@ -182,7 +182,15 @@ final class Lies {
         }
 
         private static Verified<Status> lie(Status truth, Adversary adversary) {
-            return adversary.sealer().seal((Status) Mutations.mutate(truth, adversary.self(), adversary.random()));
+            Randomness random = adversary.random();
+            return adversary
+                    .sealer()
+                    .seal(new Status(
+                            adversary.self(),
+                            Mutations.near(truth.view(), random),
+                            random.chance(0.5),
+                            Mutations.near(truth.stable(), random),
+                            Mutations.near(truth.executed(), random)));
         }
     }
 }

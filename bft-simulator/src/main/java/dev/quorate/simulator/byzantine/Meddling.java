@@ -117,29 +117,6 @@ final class Meddling {
         }
     }
 
-    /** Changes a field, and signs again. */
-    static final class Mutate implements Behaviour {
-        private final double share;
-
-        Mutate(double share) {
-            this.share = share;
-        }
-
-        @Override
-        public List<Outgoing> send(Outgoing original, Adversary adversary) {
-            if (original.message().isEmpty() || !adversary.random().chance(share)) {
-                return List.of(original);
-            }
-            Message message = original.message().get().message();
-            if (!(message instanceof ReplicaMessage)) {
-                return List.of(original);
-            }
-            Message mutated = Mutations.mutate(message, adversary.self(), adversary.random());
-            Outgoing changed = original.saying(adversary.sealer().seal(mutated));
-            return adversary.random().chance(0.5) ? List.of(changed) : List.of(changed, original);
-        }
-    }
-
     /** Damages bytes. */
     static final class Corrupt implements Behaviour {
         private final double share;
@@ -176,9 +153,7 @@ final class Meddling {
             }
             ReplicaId other =
                     new ReplicaId(adversary.random().below(adversary.config().n()));
-            Message forged = adversary.random().chance(0.5)
-                    ? Mutations.mutate(message.get(), other, adversary.random())
-                    : Mutations.rename(message.get(), other);
+            Message forged = Mutations.rename(message.get(), other);
             return List.of(
                     original, original.saying(adversary.sealerAs(other.value()).seal(forged)));
         }

@@ -44,137 +44,11 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.kernel.Randomness;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Optional;
 
-/** Changes one field of a message to something that might do harm. */
+/** False values for the fields of a message. */
 final class Mutations {
     private Mutations() {}
-
-    /** The same kind of message in the name of {@code sender}, with one field changed if it has one to change. */
-    static Message mutate(Message message, ReplicaId sender, Randomness random) {
-        if (message instanceof PrePrepare p) {
-            return random.chance(0.5)
-                    ? new PrePrepare(sender, p.view(), near(p.sequenceNumber(), random), p.digest(), p.batch())
-                    : new PrePrepare(sender, near(p.view(), random), p.sequenceNumber(), p.digest(), p.batch());
-        } else if (message instanceof Prepare p) {
-            return switch (random.below(3)) {
-                case 0 -> new Prepare(sender, near(p.view(), random), p.sequenceNumber(), p.digest());
-                case 1 -> new Prepare(sender, p.view(), near(p.sequenceNumber(), random), p.digest());
-                default -> new Prepare(sender, p.view(), p.sequenceNumber(), digest(random));
-            };
-        } else if (message instanceof Commit c) {
-            return switch (random.below(3)) {
-                case 0 -> new Commit(sender, near(c.view(), random), c.sequenceNumber(), c.digest());
-                case 1 -> new Commit(sender, c.view(), near(c.sequenceNumber(), random), c.digest());
-                default -> new Commit(sender, c.view(), c.sequenceNumber(), digest(random));
-            };
-        } else if (message instanceof Checkpoint c && c.next().isPresent()) {
-            // Another end of the epoch, or none.
-            Optional<Digest> next = random.chance(0.5) ? Optional.of(digest(random)) : Optional.empty();
-            return new Checkpoint(sender, c.sequenceNumber(), c.root(), c.streams(), next);
-        } else if (message instanceof Handover h) {
-            return new Handover(sender, h.certificate(), digest(random).toBytes());
-        } else if (message instanceof Checkpoint c) {
-            return random.chance(0.5)
-                    ? new Checkpoint(sender, near(c.sequenceNumber(), random), c.root(), c.streams())
-                    : new Checkpoint(sender, c.sequenceNumber(), digest(random), c.streams());
-        } else if (message instanceof Status s) {
-            return new Status(
-                    sender,
-                    near(s.view(), random),
-                    random.chance(0.5),
-                    near(s.stable(), random),
-                    near(s.executed(), random));
-        } else if (message instanceof Rejoin r) {
-            // Another time, or once more with what was drawn before.
-            return new Rejoin(sender, r.incarnation() + random.below(2), r.replaces(), r.nonce(), r.usig());
-        } else if (message instanceof ReqCheckpoint r) {
-            return new ReqCheckpoint(sender, near(r.sequenceNumber(), random));
-        } else if (message instanceof ReqViewChange r) {
-            return new ReqViewChange(sender, near(r.view(), random));
-        } else if (message instanceof ViewChange v) {
-            // Leaves out what prepared, or claims another view; the certificates themselves cannot be forged.
-            return random.chance(0.7)
-                    ? new ViewChange(sender, v.view(), v.stable(), some(v.prepared(), random))
-                    : new ViewChange(sender, near(v.view(), random), v.stable(), v.prepared());
-        } else if (message instanceof NewView v) {
-            return random.chance(0.5)
-                    ? new NewView(sender, v.view(), v.viewChanges(), some(v.proposals(), random))
-                    : new NewView(sender, v.view(), some(v.viewChanges(), random), v.proposals());
-        } else if (message instanceof Committed c) {
-            return new Committed(
-                    sender,
-                    near(c.from(), random),
-                    c.digests().stream()
-                            .map(d -> random.chance(0.5) ? digest(random) : d)
-                            .toList());
-        } else if (message instanceof FetchCommitted f) {
-            return new FetchCommitted(sender, near(f.after(), random));
-        } else if (message instanceof FetchBatch f) {
-            return new FetchBatch(sender, near(f.sequenceNumber(), random), digest(random));
-        } else if (message instanceof BatchBody b) {
-            return new BatchBody(sender, near(b.sequenceNumber(), random), b.batch());
-        } else if (message instanceof FetchState f && !f.nodes().isEmpty()) {
-            return NodeLies.request(f, sender, random);
-        } else if (message instanceof StatePart p && !p.nodes().isEmpty()) {
-            return NodeLies.answer(p, sender, random);
-        } else if (message instanceof FetchState f) {
-            return new FetchState(sender, near(f.sequenceNumber(), random), random.below(5));
-        } else if (message instanceof StatePart p) {
-            return random.chance(0.5)
-                    ? new StatePart(
-                            sender, p.sequenceNumber(), p.part(), digest(random).toBytes())
-                    : new StatePart(sender, near(p.sequenceNumber(), random), p.part(), p.content());
-        } else if (message instanceof Reply r) {
-            return new Reply(sender, near(r.view(), random), r.request(), wrong(r.answer(), random));
-        } else if (message instanceof ReadReply r) {
-            return random.chance(0.5)
-                    ? new ReadReply(sender, r.read(), near(r.stamp(), random), r.answer())
-                    : new ReadReply(sender, r.read(), r.stamp(), Answer.whole(wrong(r.answer(), random)));
-        } else if (message instanceof ProofReply p) {
-            return new ProofReply(sender, p.fetch(), wrong(p.result(), random));
-        } else if (message instanceof BackupPart p) {
-            return new BackupPart(sender, p.fetch(), digest(random).toBytes());
-        } else if (message instanceof WatchReply w) {
-            return new WatchReply(sender, w.watch(), WatchLies.wrong(w.content(), random));
-        } else if (message instanceof MinPrepare p) {
-            return switch (random.below(3)) {
-                case 0 ->
-                    new MinPrepare(
-                            sender, near(p.view(), random), p.sequenceNumber(), p.digest(), p.newView(), p.batch());
-                case 1 ->
-                    new MinPrepare(
-                            sender, p.view(), near(p.sequenceNumber(), random), p.digest(), p.newView(), p.batch());
-                default ->
-                    new MinPrepare(
-                            sender, p.view(), p.sequenceNumber(), p.digest(), p.newView() + random.below(3), p.batch());
-            };
-        } else if (message instanceof MinViewChange v) {
-            return new MinViewChange(sender, near(v.view(), random));
-        } else if (message instanceof MinNewView v) {
-            return random.chance(0.5)
-                    ? new MinNewView(sender, v.view(), near(v.low(), random), v.left())
-                    : new MinNewView(sender, near(v.view(), random), v.low(), v.left());
-        } else if (message instanceof MinAccept a) {
-            return random.chance(0.5)
-                    ? new MinAccept(sender, near(a.view(), random), a.beginning())
-                    : new MinAccept(sender, a.view(), digest(random));
-        } else if (message instanceof MinStatus s) {
-            return new MinStatus(
-                    sender,
-                    near(s.view(), random),
-                    random.chance(0.5),
-                    near(s.stable(), random),
-                    near(s.executed(), random),
-                    s.handled().stream()
-                            .map(counter -> Math.max(0, counter + random.below(5) - 2))
-                            .toList());
-        } else if (message instanceof FetchLog f) {
-            return new FetchLog(sender, f.of(), f.from() + random.below(3));
-        }
-        return rename(message, sender);
-    }
 
     /** The time in a proposal, so that another batch does not give itself away by it. */
     static long timeOf(Optional<Batch> proposed) {
@@ -251,10 +125,6 @@ final class Mutations {
             return new FetchLog(sender, f.of(), f.from());
         }
         throw new IllegalArgumentException("no rule for " + message.type());
-    }
-
-    private static <T> List<T> some(List<T> all, Randomness random) {
-        return all.stream().filter(one -> random.chance(0.5)).toList();
     }
 
     static SequenceNumber near(SequenceNumber at, Randomness random) {

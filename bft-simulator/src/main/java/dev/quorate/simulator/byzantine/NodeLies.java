@@ -46,7 +46,7 @@ final class NodeLies implements Behaviour {
     }
 
     /** An answer that differs from the true one in its content, or in the nodes that it names. */
-    static StatePart answer(StatePart truth, ReplicaId sender, Randomness random) {
+    private static StatePart answer(StatePart truth, ReplicaId sender, Randomness random) {
         byte[] content = truth.content().toArray();
         List<NodeId> nodes = new ArrayList<>(truth.nodes());
         int first = Math.min(content.length, nodes.get(0).length());
@@ -87,7 +87,7 @@ final class NodeLies implements Behaviour {
     }
 
     /** A request like a true one: for its nodes again, for one of them many times, or for nodes that nobody has. */
-    static FetchState request(FetchState truth, ReplicaId sender, Randomness random) {
+    private static FetchState request(FetchState truth, ReplicaId sender, Randomness random) {
         NodeId one = random.pick(truth.nodes());
         List<NodeId> nodes =
                 switch (random.below(4)) {

@@ -28,7 +28,7 @@ public final class WatchLies implements Behaviour {
                 .orElse(original));
     }
 
-    static WatchReply.Content wrong(WatchReply.Content content, Randomness random) {
+    private static WatchReply.Content wrong(WatchReply.Content content, Randomness random) {
         if (!(content instanceof Report truth)) {
             return new Report(SequenceNumber.ZERO, List.of(), SequenceNumber.ZERO, SequenceNumber.ZERO);
         }
