@@ -45,7 +45,6 @@
     <module>testing/bft-test-support</module>
     <module>testing/bft-store-testkit</module>
     <module>testing/bft-project-tests</module>
-    <module>starter</module>
   </modules>
 
   <properties>
@@ -84,6 +83,8 @@
     <excludedGroups>long</excludedGroups>
     <!-- Test JVMs end before the optimising compiler has paid for itself. -->
     <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.compiler>
+    <!-- Two test JVMs run at a time, so a collector with several threads only adds work. -->
+    <test.collector>-XX:+UseSerialGC</test.collector>
     <!-- No test waits for a time; this ends a build that hangs. -->
     <test.seconds>3600</test.seconds>
 
@@ -324,8 +325,11 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Checks all code with Error Prone and the formatter. .ci/run switches it on. -->
+      <!-- Checks all code with Error Prone and the formatter, and builds the starter. .ci/run switches it on. -->
       <id>lint</id>
+      <modules>
+        <module>starter</module>
+      </modules>
       <build>
         <pluginManagement>
           <plugins>
@@ -376,9 +380,13 @@
     <profile>
       <!-- Adds the tests with @Tag("long"). Modules take turns, so that their processes do not compete: see OneModuleAtATime. -->
       <id>long</id>
+      <modules>
+        <module>starter</module>
+      </modules>
       <properties>
         <excludedGroups/>
         <test.compiler/>
+        <test.collector>-XX:+UseParallelGC</test.collector>
       </properties>
       <build>
         <plugins>
@@ -386,6 +394,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
+                <quorate.test.long>true</quorate.test.long>
                 <quorate.test.lock>${maven.multiModuleProjectDirectory}/target/long-tests.lock</quorate.test.lock>
               </systemPropertyVariables>
             </configuration>
@@ -556,8 +565,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- The collector makes simulations a quarter faster. A larger young generation only costs page faults. -->
-            <argLine>-XX:+UseParallelGC -XX:MaxNewSize=192m ${test.compiler} ${test.jvmArguments}</argLine>
+            <!-- A larger young generation only costs page faults. -->
+            <argLine>${test.collector} -XX:MaxNewSize=192m ${test.compiler} ${test.jvmArguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- What tests print is in target/surefire-reports/*-output.txt. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>

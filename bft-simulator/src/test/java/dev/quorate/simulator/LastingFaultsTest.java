@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.testing.FirstCasesInGate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
@@ -59,6 +60,7 @@ final class LastingFaultsTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("O1 a client's clock is set back, and with it the ids of its sessions")
+    @FirstCasesInGate
     void o1AClientsClockIsSetBack(Protocol protocol) {
         happens(
                 protocol,

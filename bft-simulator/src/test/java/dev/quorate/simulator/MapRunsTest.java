@@ -26,6 +26,7 @@ import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.fault.Trigger;
 import dev.quorate.simulator.node.MapDamage;
 import dev.quorate.simulator.situation.Situation;
+import dev.quorate.testing.FirstCasesInGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,6 +130,7 @@ final class MapRunsTest {
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void aDamagedMapIsRepairedAlikeEachTime(Protocol protocol) {
         Simulation simulation = Simulation.ofRegisters().onMap().protocol(protocol);
         LongStream damaging = seeds(

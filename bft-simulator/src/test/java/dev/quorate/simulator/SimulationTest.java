@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** What runs are like; that they keep every invariant is in {@link SimulationPropertiesTest}. */
 final class SimulationTest {
     @Test
+    @Tag("long")
     void anotherSeedGivesAnotherRun() {
         assertThat(Simulation.ofRegisters().run(1).digest())
                 .isNotEqualTo(Simulation.ofRegisters().run(2).digest());
@@ -33,6 +34,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void whatIsLeftOutDoesNotHappen() {
         long seed = LongStream.range(0, 100)
                 .filter(one -> !Simulation.ofRegisters().plan(one).faults().isEmpty())

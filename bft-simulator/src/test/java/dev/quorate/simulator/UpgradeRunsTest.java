@@ -14,6 +14,7 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
@@ -67,6 +68,7 @@ final class UpgradeRunsTest {
 
     @ParameterizedTest
     @CsvSource({"PBFT, 31", "MINBFT, 22", "MINBFT, 13"})
+    @FirstCasesInGate
     void theServiceMigratesUnderFaults(Protocol protocol, long seed) {
         Set<Integer> versions = new TreeSet<>();
 

@@ -20,6 +20,7 @@ import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.Patience;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
@@ -50,6 +51,7 @@ class AwayDuringChangeTest {
     /** Replica 0 dials all others, and all others dial replica 3. */
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
+    @FirstCasesInGate
     void aReplicaComesBackThoughItHasGotAnotherKey(int away) throws Exception {
         open(4);
         PublicKey next =
@@ -97,6 +99,7 @@ class AwayDuringChangeTest {
 
     /** The key may be stolen, and later configurations are none of the thief's business. */
     @Test
+    @Tag("long")
     void aReplacedKeyLearnsHowItsOwnEpochEndedAndNothingLater() throws Exception {
         cluster = TestCluster.of(Counter::new).manualStart().open();
         ClusterKeys keys = ClusterKeys.of(cluster);

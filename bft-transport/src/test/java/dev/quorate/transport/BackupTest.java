@@ -17,6 +17,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.FirstCasesInGate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,7 @@ class BackupTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @FirstCasesInGate
     void aBackupOutlastsManyCheckpointsAndAReplica(Protocol protocol) throws Exception {
         try (TestCluster cluster = open(protocol)) {
             write(cluster.client(1), KEYS);

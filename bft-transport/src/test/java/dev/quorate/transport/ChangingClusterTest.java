@@ -106,6 +106,7 @@ class ChangingClusterTest {
     }
 
     @Test
+    @Tag("long")
     void limitsAndClientsChange() throws Exception {
         PublicKey another = ClusterFolder.newKey(folder.clientKey(7));
         BftClient leaving = cluster.connect(2);

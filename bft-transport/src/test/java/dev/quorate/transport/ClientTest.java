@@ -123,6 +123,7 @@ class ClientTest {
     }
 
     @Test
+    @Tag("long")
     void theFirstRequestsOfNewClientsNeedNoRetransmission() throws IOException {
         // Longer than the test may take.
         start(32, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
@@ -142,6 +143,7 @@ class ClientTest {
     }
 
     @Test
+    @Tag("long")
     void clientsOfOneIdentityHaveSessionsOfTheirOwn() throws IOException {
         start(1, Patience.limits().with(Limit.CLIENT_RETRY, 600_000));
         try (BftClient first = cluster.connect(0);
@@ -156,6 +158,7 @@ class ClientTest {
 
     /** The client's clock was decades ahead when its first sessions began, and is right now. */
     @Test
+    @Tag("long")
     void aClientWhoseClockWasSetBackIsServed() throws IOException {
         start(1, Patience.limits().with(Limit.SESSIONS_PER_CLIENT, 2));
         ClusterKeys keys = ClusterKeys.of(cluster);

@@ -17,6 +17,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.transport.channel.Hello;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,6 +61,7 @@ class ConfigurationsThatDifferTest {
     }
 
     @Test
+    @Tag("long")
     void afterAChangeOnlyAddressesMayBeEdited() {
         try (TestCluster cluster = TestCluster.of(Counter::new).open()) {
             ClusterConfig inForce = cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 16));
@@ -84,6 +86,7 @@ class ConfigurationsThatDifferTest {
 
     /** Its store has the wrong file, and nothing that shows what the cluster agreed on. */
     @Test
+    @Tag("long")
     void aReplicaThatWasFirstStartedWithAnEditedFileTakesTheRightOne() {
         try (TestCluster cluster = TestCluster.of(Counter::new).open()) {
             cluster.stop(2);
@@ -129,6 +132,7 @@ class ConfigurationsThatDifferTest {
     /** The replica with the highest id dials nobody by itself. */
     @ParameterizedTest
     @CsvSource({"PBFT, 4", "MINBFT, 1"})
+    @FirstCasesInGate
     void aReplicaThatWasRemovedWhileItWasDownStops(Protocol protocol, int number) throws IOException {
         try (TestCluster cluster = without(number, protocol)) {
             ClusterConfig before = cluster.config();
@@ -214,6 +218,7 @@ class ConfigurationsThatDifferTest {
 
     /** This release plays the older one: administrators sign a configuration that a later release would write. */
     @Test
+    @Tag("long")
     void atALaterLevelReplicasStopAndSaySo() throws IOException {
         try (TestCluster cluster = TestCluster.of(Counter::new).open()) {
             ClusterConfig inForce = cluster.config();

@@ -15,6 +15,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.Patience;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -75,6 +76,7 @@ class HealthTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @FirstCasesInGate
     void aReplicaIsReadyWhileItHearsAQuorum(Protocol protocol) {
         cluster = TestCluster.of(Gated::new).protocol(protocol).open();
         awaitHealthy();

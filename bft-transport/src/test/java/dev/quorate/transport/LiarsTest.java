@@ -12,6 +12,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.List;
@@ -71,6 +72,7 @@ class LiarsTest {
     @EnumSource
     @DisplayName(
             "G2 a replica with a wrong state or wrong results is named by the others, and by the status that clients get")
+    @FirstCasesInGate
     void g2AWrongStateIsNamedByTheOthers(Lie lie) {
         cluster.start(LIAR, new Liar(lie));
         cluster.startAll();

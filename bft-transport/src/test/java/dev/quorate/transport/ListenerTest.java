@@ -37,6 +37,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every call that a listener gets, in a scenario that causes it. */
@@ -121,6 +122,7 @@ class ListenerTest {
 
     /** The first primary rotates, so the fourth change leads back to view 0. The listener's replica restarts in view 2. */
     @Test
+    @Tag("long")
     void thePrimaryChangesWithEveryEpoch() {
         create(1);
         start(1, new Words());

@@ -12,6 +12,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.FirstCasesInGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +51,7 @@ class ReplicaRestartTest {
     /** With operations above the last checkpoint, and with none at all before one. */
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 11})
+    @FirstCasesInGate
     void c2AllStopAndAllReturnAndNothingIsLost(int operations) {
         cluster.startAll();
         assertThat(add(operations)).isEqualTo(operations);

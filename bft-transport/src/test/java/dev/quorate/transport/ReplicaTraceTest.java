@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,6 +137,7 @@ class ReplicaTraceTest {
     }
 
     @Test
+    @Tag("long")
     void sendingsThatNeverArriveAreForgottenSomeday() throws Exception {
         ClusterKeys cluster = ClusterKeys.of(4, 1);
         ReplicaTrace observer = new ReplicaTrace(cluster.config(), recorder);

@@ -16,6 +16,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.FirstCasesInGate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -88,6 +89,7 @@ class ServiceVersionsTest {
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void replicasGetNewCodeInTurnAndMigrateOnce(Protocol protocol) {
         try (TestCluster cluster = TestCluster.of(Euros::new).protocol(protocol).open()) {
             add(cluster, 1);
@@ -240,6 +242,7 @@ class ServiceVersionsTest {
     }
 
     @Test
+    @Tag("long")
     void aClusterThatBeginsAtAVersionDoesNotMigrate() {
         try (TestCluster cluster = TestCluster.of(Cents::new)
                 .versions(Versions.newest(new Cents()))

@@ -59,6 +59,7 @@ class UnreachedClientTest {
     }
 
     @Test
+    @Tag("long")
     void anEvictedClientSaysSoAndGoesOnWithANewSession() throws IOException {
         start(Patience.limits().with(Limit.SESSIONS_PER_CLIENT, 1));
         try (BftClient evicted = cluster.connect(0)) {
@@ -79,6 +80,7 @@ class UnreachedClientTest {
      */
     @Test
     @DisplayName("N5 All connections of a client die without a word, and its next request gets its answer in time")
+    @Tag("long")
     void n5SilentConnectionsAreReplaced() throws IOException {
         ClusterKeys keys = start(Patience.limits());
         List<SilentLink> links = new ArrayList<>();

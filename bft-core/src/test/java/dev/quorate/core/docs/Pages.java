@@ -46,6 +46,7 @@ final class Pages {
                 .matcher(read(ROOT.resolve("pom.xml")))
                 .results()
                 .map(module -> ROOT.resolve(module.group(1)))
+                .distinct()
                 .toList();
     }
 

@@ -19,6 +19,7 @@ class BlockedUsigTest {
             .build();
 
     @Test
+    @Tag("long")
     void itsReplicaAnswersCanBeClosedAndVotesAfterARestart() {
         Brake brake = Brake.of(cluster.folder().usigDirectory(2));
         brake.block();

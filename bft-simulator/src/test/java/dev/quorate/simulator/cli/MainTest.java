@@ -53,6 +53,7 @@ final class MainTest {
     }
 
     @Test
+    @Tag("long")
     void aCampaignThatMissesASituationFailsAndNamesIt() {
         assertThat(simulate("campaign", "--seeds", "1..1")).isEqualTo(1);
 

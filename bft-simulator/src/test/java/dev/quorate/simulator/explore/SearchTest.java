@@ -10,8 +10,10 @@ import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.broken.BrokenMinParts;
 import dev.quorate.simulator.broken.BrokenParts;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -37,6 +39,7 @@ final class SearchTest {
 
     @ParameterizedTest(name = "{index}: {0}")
     @MethodSource("mistakes")
+    @FirstCasesInGate
     void findsAMistake(String world, CoreFactory cores) {
         Exploration result = new Search(world(world), cores).run(new Depth(2, 1));
 
@@ -88,6 +91,7 @@ final class SearchTest {
     }
 
     @Test
+    @Tag("long")
     void crashesBetweenTwoEffects() {
         CoreFactory forgetful = BrokenCores.ignoring(event -> event instanceof Event.Recovered recovered
                 && !recovered.records().isEmpty());

@@ -3,6 +3,7 @@ package dev.quorate.simulator.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,13 +21,14 @@ final class SmallWorldsTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(
             strings = {
+                "pbft/client/liar-0",
+                "minbft/crash/liar-1",
                 "pbft/one-view-change/liar-0",
                 "pbft/checkpoint/liar-1",
-                "pbft/client/liar-0",
                 "minbft/one-view-change/liar-0",
-                "minbft/crash/liar-1",
                 "minbft/epoch/liar-2"
             })
+    @FirstCasesInGate(2)
     void everyHistoryWithOneDisturbanceHolds(String name) {
         holds(SearchTest.world(name), Depth.QUICK);
     }

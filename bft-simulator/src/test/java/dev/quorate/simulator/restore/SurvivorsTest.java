@@ -19,6 +19,7 @@ import dev.quorate.simulator.node.Ending;
 import dev.quorate.simulator.scenario.Flow;
 import dev.quorate.simulator.scenario.Scenario;
 import dev.quorate.simulator.scenario.Valve;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.usig.UsigDurability;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,6 +54,7 @@ class SurvivorsTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @FirstCasesInGate
     void nothingAcknowledgedIsMissing(Protocol protocol) throws IOException {
         play(protocol, 0);
     }

@@ -3,6 +3,7 @@ package dev.quorate.simulator.scenario;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.usig.UsigDurability;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class CrashScenariosTest {
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void c1RollingRestarts(Protocol protocol) {
         CrashScripts.c1RollingRestarts(protocol, CoreFactory.PRODUCTION);
     }
@@ -29,18 +31,21 @@ final class CrashScenariosTest {
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void c3AtEveryOperation(Protocol protocol) {
         CrashScripts.c3AtEveryOperation(protocol, 1, Ending.KILLED, CoreFactory.PRODUCTION);
     }
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void d2TornWrites(Protocol protocol) {
         CrashScripts.c3AtEveryOperation(protocol, 0, Ending.TORN, CoreFactory.PRODUCTION);
     }
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void d5UnsyncedDataIsLost(Protocol protocol) {
         CrashScripts.c3AtEveryOperation(protocol, 1, Ending.POWER_LOST, CoreFactory.PRODUCTION);
     }
@@ -90,6 +95,7 @@ final class CrashScenariosTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOG", "DURABLE"})
+    @FirstCasesInGate
     void h8UsigAheadOfTheStore(UsigDurability durability) {
         CrashScripts.h8UsigAheadOfTheStore(durability, CoreFactory.PRODUCTION);
     }

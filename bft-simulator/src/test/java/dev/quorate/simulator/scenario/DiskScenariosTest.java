@@ -3,6 +3,7 @@ package dev.quorate.simulator.scenario;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.scenario.DiskScripts.Place;
+import dev.quorate.testing.FirstCasesInGate;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ final class DiskScenariosTest {
 
     @ParameterizedTest
     @MethodSource("places")
+    @FirstCasesInGate
     void d1DamagedEverywhere(Protocol protocol, Place place) {
         DiskScripts.d1DamagedEverywhere(protocol, place, CoreFactory.PRODUCTION);
     }
@@ -53,6 +55,7 @@ final class DiskScenariosTest {
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void d3MisdirectedWrite(Protocol protocol) {
         DiskScripts.d3MisdirectedWrite(protocol, CoreFactory.PRODUCTION);
     }

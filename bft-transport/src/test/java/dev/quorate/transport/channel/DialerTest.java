@@ -11,6 +11,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.testing.ClusterKeys;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.transport.TestPeer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -90,6 +91,7 @@ class DialerTest {
     /** Else it could not dial again and get its answer in time. */
     @ParameterizedTest(name = "client timeout {0} ms")
     @ValueSource(ints = {4_000, 5_000, 10_000, 600_000})
+    @FirstCasesInGate
     void aClientGivesUpASilentConnectionBeforeItsRequest(int timeoutMillis) throws IOException {
         ChannelSetup setup = setup(ClusterKeys.of(1, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, timeoutMillis)));
         Duration noticed = setup.idleTimeout().plus(setup.limits().keepAlive());

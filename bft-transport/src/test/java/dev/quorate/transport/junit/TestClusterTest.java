@@ -10,6 +10,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.transport.WithFee;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +96,7 @@ class TestClusterTest {
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void anUpgradeKeepsTheStateAndTheClients(Protocol protocol) {
         try (TestCluster cluster = counters().protocol(protocol).open()) {
             BftClient client = cluster.client(0);

@@ -13,6 +13,7 @@ import dev.quorate.junit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ class AdmissionTest {
     private final Terminal terminal = new Terminal();
 
     @Test
+    @Tag("long")
     void aPartyJoinsWithItsReplicaClientAndAdministratorInOneChange() throws IOException {
         try (TestCluster cluster = TestCluster.of(Nothing::new)
                 .protocol(Protocol.MINBFT)

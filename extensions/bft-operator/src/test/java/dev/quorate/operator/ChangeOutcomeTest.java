@@ -123,6 +123,7 @@ class ChangeOutcomeTest {
     }
 
     @Test
+    @Tag("long")
     void whatRootMakesBelongsToTheOwnerOfTheFolder(@TempDir Path temporary) throws IOException {
         assumeTrue(Files.getAttribute(temporary, "unix:uid").equals(0), "only root can give files away");
         try (TestCluster cluster = TestCluster.of(Nothing::new)

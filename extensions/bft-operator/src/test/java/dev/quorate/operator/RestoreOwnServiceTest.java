@@ -15,6 +15,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
+import dev.quorate.testing.FirstCasesInGate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -103,6 +104,7 @@ class RestoreOwnServiceTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @FirstCasesInGate
     void theTailIsExecutedWithItsValuesAndItsMigration(Protocol protocol) throws Exception {
         String acknowledged = "";
         try (TestCluster old =

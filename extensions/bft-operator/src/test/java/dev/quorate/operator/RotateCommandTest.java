@@ -49,6 +49,7 @@ class RotateCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aClientOnAnotherMachineGoesOnWithItsNewKeyAndCanBeRestarted() throws Exception {
         try (TestCluster cluster = TestCluster.of(Nothing::new).clients(1).open()) {
             ClusterFolder own = folderOfClient(cluster);

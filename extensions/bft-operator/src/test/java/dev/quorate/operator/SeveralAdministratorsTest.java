@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ class SeveralAdministratorsTest {
     }
 
     @Test
+    @Tag("long")
     void aChangeThatWaitsIsNotOverwritten() throws Exception {
         terminal.expect(1, "limits", "set", dir, "pipelineDepth=3");
         assertThat(terminal.expect(1, "apply", dir, change(1))).contains("1 of the 2 signatures");
@@ -74,6 +76,7 @@ class SeveralAdministratorsTest {
     }
 
     @Test
+    @Tag("long")
     void aForgottenOptionDoesNotReplaceTheAdministrators() {
         assertThat(terminal.expect(2, "admins", dir)).contains("--admins 1", "fingerprint");
         assertThat(terminal.expect(2, "admins", dir, "--threshold", "1")).contains("--keep");
@@ -97,6 +100,7 @@ class SeveralAdministratorsTest {
 
     /** Compared with the old file, a change that sets the limit back would seem not to touch it. */
     @Test
+    @Tag("long")
     void nobodySignsWithAnOldConfiguration() throws Exception {
         terminal.expect(1, "limits", "set", dir, "pipelineDepth=3");
         terminal.expect(0, "sign", second.path().toString(), change(1));

@@ -54,6 +54,7 @@ class SlipsOfOperatorsTest {
     }
 
     @Test
+    @Tag("long")
     void aFolderLearnsOfAKeyWhoseCommandWasInterrupted() throws IOException {
         terminal.expect(0, "clients", "add", dir);
         ClusterFolder interrupted =
@@ -80,6 +81,7 @@ class SlipsOfOperatorsTest {
     }
 
     @Test
+    @Tag("long")
     void aKeyThatWasMadeBeforehandKeepsItsNumber() throws IOException {
         String key = ClusterFolder.newKey(folder.clientKey(1)).encoded().toHex();
 
@@ -87,6 +89,7 @@ class SlipsOfOperatorsTest {
     }
 
     @Test
+    @Tag("long")
     void aTrialLeavesNoKeysOfAdministratorsAndTheRealOnesAreNamed() {
         terminal.expect(0, "admins", dir, "--admins", "2", "--dry-run");
         assertThat(folder.administratorKey(1)).doesNotExist();

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -157,6 +158,7 @@ class UsigCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aChangeToMinBftTakesUsigsThatWereMadeOnTheirMachines() throws IOException {
         try (TestCluster cluster =
                 TestCluster.of(Nothing::new).protocol(Protocol.PBFT).clients(1).open()) {

@@ -27,6 +27,7 @@ import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -71,6 +72,7 @@ class RestoreCommandTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @FirstCasesInGate
     void theSurvivorsBringEveryWriteBack(Protocol protocol) throws Exception {
         try (TestCluster old = cluster(protocol)) {
             fill(old, 0, KEYS, 10);

@@ -13,6 +13,7 @@ import dev.quorate.sample.kv.KvResult.Done;
 import dev.quorate.sample.kv.OperationFormat;
 import dev.quorate.sample.kv.ResultFormat;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code kv workload} with a store that is wrong; {@link ClusterTest} runs it with one that is right. */
@@ -40,6 +41,7 @@ class WorkloadTest {
     }
 
     @Test
+    @Tag("long")
     void aStoreThatForgetsIsFoundOut() throws Exception {
         try (TestCluster cluster = TestCluster.of(ForgetfulStore::new).open()) {
             Cli.Ended ended =

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leaves are split and joined, and nobody notices. */
@@ -37,6 +38,7 @@ class LeafMapTest {
     }
 
     @Property(tries = 100, seed = "1")
+    @Tag("long")
     void aRestoredMapIsDividedInTheSameWayForEver(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         NavigableMap<Bytes, Stored> model = new TreeMap<>();

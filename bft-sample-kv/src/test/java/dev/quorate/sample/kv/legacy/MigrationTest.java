@@ -24,6 +24,7 @@ import dev.quorate.sample.kv.KvResult.Count;
 import dev.quorate.sample.kv.OperationFormat;
 import dev.quorate.sample.kv.ResultFormat;
 import dev.quorate.sample.kv.layout.KvLayout;
+import dev.quorate.testing.FirstCasesInGate;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -76,6 +77,7 @@ class MigrationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
+    @FirstCasesInGate
     void resultsAndFastReadsAreTheSameAtEveryStepAndAfterEveryRestore(long seed) throws Exception {
         Random random = new Random(seed);
         KeyValueStore onMap = KeyValueStore.onMap(QUOTA);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,6 +42,7 @@ class LedgerClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aWatcherSeesEachChangeOfItsKeyAcrossAViewChange() throws Exception {
         BlockingQueue<Long> shown = new LinkedBlockingQueue<>();
         FutureTask<Void> following = new FutureTask<>(() -> {
@@ -113,6 +115,7 @@ class LedgerClusterTest {
     }
 
     @Test
+    @Tag("long")
     void anIncompatibleVersionDoesNotStartAndHarmsNothing() throws Exception {
         pay("ann", 5);
         cluster.stopAll();

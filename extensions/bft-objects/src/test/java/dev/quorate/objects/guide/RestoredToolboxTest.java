@@ -14,6 +14,7 @@ import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
+import dev.quorate.testing.FirstCasesInGate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
@@ -30,6 +31,7 @@ class RestoredToolboxTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @FirstCasesInGate
     void countersAndRightsStay(Protocol protocol) throws Exception {
         ClusterFolder old = new ClusterFolder(directory.resolve("old"));
         Path backup = directory.resolve("backup");

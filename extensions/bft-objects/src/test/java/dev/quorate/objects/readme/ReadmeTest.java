@@ -6,6 +6,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.FirstCasesInGate;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReadmeTest {
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void aReplicaAndAClientStartFromFiles(Protocol protocol, @TempDir Path dir) throws Exception {
         // One replica alone tolerates no fault, but it is a cluster.
         TestCluster.of(Counter::new)
