@@ -1,6 +1,7 @@
 package dev.quorate.core.backup;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -47,6 +48,14 @@ final class HoldRelease {
 
     /** After {@link #ask}: waits for the confirmations. The end of the epoch ends all holds, too. */
     void await() throws InterruptedException {
+        try {
+            repeatUntilConfirmed();
+        } catch (InvocationException e) {
+            // The client is closed. That costs no complete backup, and the holds run out by themselves.
+        }
+    }
+
+    private void repeatUntilConfirmed() throws InterruptedException {
         long deadline = channel.nowMillis() + config.limits().get(Limit.CLIENT_TIMEOUT) / TIMEOUT_DIVISOR;
         while (confirmed.size() < config.n() - config.f()
                 && channel.nowMillis() < deadline

@@ -3,6 +3,7 @@ package dev.quorate.core.backup;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.BackupPart;
@@ -42,6 +43,7 @@ final class PlayedReplicas implements BackupChannel {
     long askedBytes;
 
     long losesEndsUntilMillis;
+    long closesAtMillis = Long.MAX_VALUE;
 
     private final SignedState state;
     private final PriorityQueue<InFlight> inFlight =
@@ -103,6 +105,9 @@ final class PlayedReplicas implements BackupChannel {
 
     @Override
     public Optional<BackupPart> receive(long timeoutMillis) {
+        if (nowMillis >= closesAtMillis) {
+            throw new InvocationException(InvocationException.Reason.CLOSED, "the client is closed");
+        }
         if (inFlight.isEmpty() || inFlight.peek().atMillis() > nowMillis + timeoutMillis) {
             nowMillis += timeoutMillis;
             return Optional.empty();

@@ -126,6 +126,16 @@ class RunningBackupTest {
     }
 
     @Test
+    void aCompleteBackupIsKeptIfTheClientIsClosedWhileItRepeatsTheEnd() throws Exception {
+        replicas.losesEndsUntilMillis = Long.MAX_VALUE;
+        replicas.closesAtMillis = 500;
+
+        assertTakesTheState();
+
+        assertThat(replicas.nowMillis()).isBetween(500L, 600L);
+    }
+
+    @Test
     void aManifestInPagesArrives() throws Exception {
         int count = (1 << 16) + 1;
         Bytes chunk = text("c");
