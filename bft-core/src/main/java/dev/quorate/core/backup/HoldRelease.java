@@ -64,7 +64,7 @@ final class HoldRelease {
             if (untilNextRound <= 0) {
                 ask();
             } else {
-                channel.receive(untilNextRound)
+                channel.receive(Math.min(untilNextRound, deadline - channel.nowMillis()))
                         .filter(answer -> answer.fetch().number() >= firstNumber)
                         .ifPresent(answer -> confirmed.add(answer.replica()));
             }

@@ -10,6 +10,8 @@ import dev.quorate.core.BackupListener;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.BackupPart;
@@ -129,6 +131,17 @@ class RunningBackupTest {
     void aCompleteBackupIsKeptIfTheClientIsClosedWhileItRepeatsTheEnd() throws Exception {
         replicas.losesEndsUntilMillis = Long.MAX_VALUE;
         replicas.closesAtMillis = 500;
+
+        assertTakesTheState();
+
+        assertThat(replicas.nowMillis()).isBetween(500L, 600L);
+    }
+
+    @Test
+    void aLongStatusIntervalDoesNotProlongTheWaitForConfirmations() throws Exception {
+        Limits limits = Limits.defaults().with(Limit.STATUS_INTERVAL, 1_000).with(Limit.CLIENT_TIMEOUT, 2_000);
+        serve(SignedState.small(SignedState.cluster(Protocol.PBFT, 4, limits)));
+        replicas.losesEndsUntilMillis = Long.MAX_VALUE;
 
         assertTakesTheState();
 

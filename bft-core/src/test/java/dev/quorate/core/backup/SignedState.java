@@ -28,7 +28,11 @@ record SignedState(Prover cluster, StateImage image, SealedMap map) {
 
     /** A cluster at level 2. */
     static Prover cluster(Protocol protocol, int n) {
-        TestCluster keys = TestCluster.of(protocol, n, 1, Limits.defaults());
+        return cluster(protocol, n, Limits.defaults());
+    }
+
+    static Prover cluster(Protocol protocol, int n, Limits limits) {
+        TestCluster keys = TestCluster.of(protocol, n, 1, limits);
         return new Prover(keys.in(keys.config().withVersions(new Versions(2, 0))), Prover.numbered(1));
     }
 
