@@ -107,9 +107,12 @@ final class HeadFetch {
         }
     }
 
-    /** Whether so many replicas hold a checkpoint for another backup that no correct one may be left to serve this one. */
+    /**
+     * Whether so many replicas hold a checkpoint for another backup that no correct one may be left to serve this one. Liars may be
+     * among them, so the others get the rest of the round to answer.
+     */
     boolean isBlocked() {
-        boolean isSettled = blocker().isPresent() || channel.nowMillis() >= nextRoundMillis;
+        boolean isSettled = busy.size() == config.n() || channel.nowMillis() >= nextRoundMillis;
         return certificate.isEmpty() && busy.size() >= config.n() - config.f() && isSettled;
     }
 

@@ -316,6 +316,19 @@ class RunningBackupTest {
     }
 
     @Test
+    void underMinBftALiarAndAReplicaThatHasMissedAnEndDoNotBlockItByAnsweringFirst() throws Exception {
+        serve(SignedState.small(SignedState.cluster(Protocol.MINBFT, 3)));
+        PlayedReplicas.Behavior busy =
+                (fetch, right) -> replicas.deliver(BackupPart.busy(right.replica(), fetch.id(), new ClientId(7)), 1);
+        replicas.behaviors.put(0, busy);
+        replicas.behaviors.put(1, busy);
+
+        assertTakesTheState();
+
+        assertThat(retries).isEmpty();
+    }
+
+    @Test
     void itGivesUpInTimeAndLeavesNoFile() {
         all((fetch, right) -> {
             if (fetch.nodes().isEmpty()) {
