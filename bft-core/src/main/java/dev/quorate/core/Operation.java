@@ -5,6 +5,7 @@ import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
@@ -13,11 +14,13 @@ public final class Operation {
     private final ClientId client;
     private final SequenceNumber sequenceNumber;
     private final Bytes bytes;
+    /** Null in a fast read. */
     private final AgreedValues agreed;
+
     private final int index;
     private final int serviceVersion;
 
-    /** An operation without agreed values: for reads, and for tests of a service. */
+    /** An operation at the beginning of 1970, for tests of a service. */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes) {
         this(client, sequenceNumber, bytes, AgreedValues.NONE, 0);
     }
@@ -27,7 +30,7 @@ public final class Operation {
      * @param index its place in that batch
      */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes, AgreedValues agreed, int index) {
-        this(client, sequenceNumber, bytes, agreed, index, 0);
+        this(client, sequenceNumber, bytes, Objects.requireNonNull(agreed, "agreed"), index, 0);
     }
 
     private Operation(
@@ -45,6 +48,23 @@ public final class Operation {
         this.serviceVersion = serviceVersion;
     }
 
+    /**
+     * An operation for {@link ReplicatedService#read}. Nothing was agreed on for it, so {@link #time}, {@link #random} and {@link
+     * #prediction} throw an {@link UnsupportedOperationException}. Let that pass: the client then has the read ordered.
+     *
+     * @param executed the last position that the replica has executed
+     */
+    public static Operation ofFastRead(ClientId client, SequenceNumber executed, Bytes bytes) {
+        return new Operation(client, executed, bytes, null, 0, 0);
+    }
+
+    private AgreedValues agreed() {
+        if (agreed == null) {
+            throw new UnsupportedOperationException("a fast read has no agreed values, so this read has to be ordered");
+        }
+        return agreed;
+    }
+
     /** The same operation in another version of the service, for tests. The constructors give version 0. */
     public Operation withServiceVersion(int version) {
         return version == serviceVersion ? this : new Operation(client, sequenceNumber, bytes, agreed, index, version);
@@ -55,9 +75,12 @@ public final class Operation {
         return serviceVersion;
     }
 
-    /** The agreed time: the primary's clock, the same at every replica; never goes back. Use it instead of a clock. */
+    /**
+     * The agreed time: the primary's clock, the same at every replica; never goes back. Use it instead of a clock. A {@linkplain
+     * #ofFastRead fast read} that asks for it is ordered.
+     */
     public Instant time() {
-        return agreed.time();
+        return agreed().time();
     }
 
     /**
@@ -66,14 +89,14 @@ public final class Operation {
      */
     public RandomGenerator random() {
         byte[] place = ByteBuffer.allocate(Integer.BYTES).putInt(index).array();
-        byte[] seed = Digest.sha256(agreed.seed().unsafeArray(), place).toArray();
+        byte[] seed = Digest.sha256(agreed().seed().unsafeArray(), place).toArray();
         // The algorithm of java.util.Random is part of its specification: the same on every machine.
         return new Random(ByteBuffer.wrap(seed).getLong());
     }
 
     /** The agreed prediction for its batch; empty unless the service is a {@link PredictingService}. */
     public Bytes prediction() {
-        return agreed.prediction();
+        return agreed().prediction();
     }
 
     /** The client that signed it. */

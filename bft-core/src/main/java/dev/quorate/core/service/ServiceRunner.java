@@ -214,7 +214,8 @@ public final class ServiceRunner {
 
     private Event.ReadDone askService(Effect.Read effect) {
         RequestId id = effect.read();
-        Operation operation = new Operation(id.client(), executed, effect.operation()).withServiceVersion(version);
+        Operation operation =
+                Operation.ofFastRead(id.client(), executed, effect.operation()).withServiceVersion(version);
         try {
             ReadResult read = service.read(operation);
             SequenceNumber stamp = read.lastChanged().orElse(executed);

@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +90,15 @@ class ServiceRunnerTest {
                         .result()
                         .outcome())
                 .isEqualTo(Result.Outcome.RESULT_TOO_LARGE);
+    }
+
+    @Test
+    void aReadThatAsksForAnAgreedValueHasToBeOrdered() {
+        List<Function<Operation, Object>> questions =
+                List.of(Operation::time, Operation::random, Operation::prediction);
+        for (Function<Operation, Object> question : questions) {
+            assertFailed(reading(operation -> ReadResult.of(new byte[question.apply(operation) == null ? 0 : 1])));
+        }
     }
 
     @Test
