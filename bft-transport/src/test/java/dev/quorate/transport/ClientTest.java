@@ -213,6 +213,23 @@ class ClientTest {
     }
 
     @Test
+    void aCallThatIsCancelledBeforeItIsSentIsNotExecuted() throws Exception {
+        cluster = TestCluster.of(Counter::new).replicas(1).manualStart().open();
+        BftClient client = cluster.connect(0);
+        CompletableFuture<byte[]> cancelled = client.invoke(Counter.add(100));
+        CompletableFuture<byte[]> later = client.invoke(Counter.add(1));
+        // Only the event loop ends an inspection, so by then both calls wait in the protocol.
+        assertFails(() -> client.inspect().get(new ReplicaId(0)).join(), Reason.TIMEOUT);
+
+        cancelled.cancel(false);
+        client.invoke(Counter.add(1000)).cancel(false);
+        cluster.startAll();
+
+        assertThat(Counter.sum(later.get())).isEqualTo(1);
+        assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(2);
+    }
+
+    @Test
     void inspectionOfAReplicaThatIsNotThereTimesOut() throws IOException {
         cluster = TestCluster.of(Counter::new).manualStart().open();
         cluster.start(2);

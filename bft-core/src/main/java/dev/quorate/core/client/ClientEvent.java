@@ -38,6 +38,9 @@ public sealed interface ClientEvent {
         }
     }
 
+    /** The caller has cancelled an {@link Invoke} or a {@link Read}. If it still waits in the client, it ends without any effect. */
+    record Cancel(long ticket) implements ClientEvent {}
+
     /** The caller wants a read-only operation answered; otherwise like {@link Invoke}. */
     record Read(long ticket, Bytes operation) implements ClientEvent {}
 

@@ -179,6 +179,8 @@ public final class ClientProtocol {
             several.invocations().forEach(invoke -> invoke(invoke, effects));
         } else if (event instanceof ClientEvent.Read read) {
             read(read, effects);
+        } else if (event instanceof ClientEvent.Cancel cancel) {
+            cancel(cancel.ticket(), effects);
         } else if (event instanceof ClientEvent.Prove prove) {
             prove(prove, effects);
         } else if (event instanceof ClientEvent.ProofReplyReceived received) {
@@ -232,6 +234,15 @@ public final class ClientProtocol {
             lastInvocation = invocation;
             effects.add(new ClientEffect.StartTimer(deadline(invocation), timeout));
         }
+    }
+
+    /** A request that has a number cannot be withdrawn: the session's later ones wait for it. */
+    private void cancel(long ticket, List<ClientEffect> effects) {
+        waiting.withTicket(ticket).ifPresent(invocation -> {
+            waiting.remove(invocation);
+            effects.add(new ClientEffect.StopTimer(deadline(invocation)));
+            startWaiting(effects); // The rest of the queue may fit now.
+        });
     }
 
     /** Orders a request for a checkpoint, after the earlier invocations. {@link PendingProofs} does the rest. */

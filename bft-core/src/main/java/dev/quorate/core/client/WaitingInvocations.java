@@ -2,7 +2,9 @@ package dev.quorate.core.client;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -21,6 +23,7 @@ final class WaitingInvocations {
     private record Backlog(int size, long at) {}
 
     private final NavigableMap<Long, Waiting> byInvocation = new TreeMap<>();
+    private final Map<Long, Long> invocationByTicket = new TreeMap<>();
 
     private long longWait;
     private long shortWait;
@@ -47,6 +50,12 @@ final class WaitingInvocations {
             backlog = null;
         }
         byInvocation.put(invocation, new Waiting(invoke, now));
+        invocationByTicket.put(invoke.ticket(), invocation);
+    }
+
+    /** Empty if no invocation with that ticket waits. */
+    Optional<Long> withTicket(long ticket) {
+        return Optional.ofNullable(invocationByTicket.get(ticket));
     }
 
     /** The invocation whose turn it is. There must be one. */
@@ -71,6 +80,10 @@ final class WaitingInvocations {
     /** Null if that invocation does not wait. */
     ClientEvent.Invoke remove(long invocation) {
         Waiting removed = byInvocation.remove(invocation);
-        return removed == null ? null : removed.invoke();
+        if (removed == null) {
+            return null;
+        }
+        invocationByTicket.remove(removed.invoke().ticket());
+        return removed.invoke();
     }
 }

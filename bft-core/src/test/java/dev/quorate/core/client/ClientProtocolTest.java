@@ -33,6 +33,25 @@ class ClientProtocolTest {
     }
 
     @Test
+    void aCancelledInvocationThatWaitsIsNeverSent() {
+        client.invokesAll(11, "a", "b", "c", "d").whatever();
+        client.on(new ClientEvent.Cancel(13)).stopsTimer(-3).nothingElse();
+        client.replies(1, 1, "A").nothingElse();
+        client.replies(3, 1, "A")
+                .stopsTimer(-1)
+                .completes(11, "A")
+                .sends(0, 3, "d")
+                .nothingElse();
+    }
+
+    @Test
+    void aCancelledInvocationThatWasSentGoesOn() {
+        client.invokes(11, "a").whatever();
+        client.on(new ClientEvent.Cancel(11)).nothingElse();
+        assertThat(client.client().inFlight()).hasSize(1);
+    }
+
+    @Test
     void aRequestGoesToThePrimaryFirst() {
         client.invokes(11, "a").startsTimer(-1, 10_000).sends(0, 1, "a").nothingElse();
     }

@@ -145,7 +145,7 @@ final class NettySession {
     }
 
     void invoke(Bytes operation, CompletableFuture<byte[]> result) {
-        start(result, ticket -> {
+        startCancellable(result, ticket -> {
             gathered.add(new ClientEvent.Invoke(ticket, operation));
             if (gathered.size() == 1) {
                 loop.execute(this::startGathered);
@@ -155,6 +155,7 @@ final class NettySession {
 
     /** Starts, as one group, the invocations that arrived while this thread was busy. */
     private void startGathered() {
+        gathered.removeIf(invoke -> !isWanted(invoke.ticket()));
         if (gathered.isEmpty()) {
             return;
         }
@@ -163,8 +164,13 @@ final class NettySession {
         handle(all);
     }
 
+    private boolean isWanted(long ticket) {
+        CompletableFuture<byte[]> result = invocations.get(ticket);
+        return result != null && !result.isCancelled();
+    }
+
     void read(Bytes operation, CompletableFuture<byte[]> result) {
-        start(result, ticket -> handleNext(new ClientEvent.Read(ticket, operation)));
+        startCancellable(result, ticket -> handleNext(new ClientEvent.Read(ticket, operation)));
     }
 
     void prove(ProofQuery query, Optional<ClusterConfig> checker, CompletableFuture<byte[]> encoded) {
@@ -221,6 +227,24 @@ final class NettySession {
         long ticket = ++lastTicket;
         invocations.put(ticket, result);
         step.accept(ticket);
+    }
+
+    /** The same for a call that is not sent if its caller cancels the future in time. */
+    private void startCancellable(CompletableFuture<byte[]> result, LongConsumer step) {
+        if (!result.isCancelled()) {
+            start(result, step.andThen(ticket -> {
+                CompletableFuture<byte[]> unused = result.whenComplete((value, failure) -> {
+                    if (result.isCancelled()) {
+                        loop.execute(() -> withdraw(ticket));
+                    }
+                });
+            }));
+        }
+    }
+
+    private void withdraw(long ticket) {
+        invocations.remove(ticket);
+        handle(new ClientEvent.Cancel(ticket));
     }
 
     void inspect(ReplicaId replica, CompletableFuture<ReplicaStatus> answer) {

@@ -81,7 +81,7 @@ public final class ObjectClient {
             byte[] call = signature.call(arguments);
             CompletableFuture<byte[]> answer = signature.isReadOnly() ? client.read(call) : client.invoke(call);
             return method.getReturnType() == CompletableFuture.class
-                    ? answer.thenCompose(bytes -> later(signature, bytes))
+                    ? later(signature, answer)
                     : signature.answer(join(answer));
         }
 
@@ -97,7 +97,18 @@ public final class ObjectClient {
             }
         }
 
-        private static CompletableFuture<Object> later(Signature signature, byte[] bytes) {
+        /** Cancelling the result cancels the call. */
+        private static CompletableFuture<Object> later(Signature signature, CompletableFuture<byte[]> answer) {
+            CompletableFuture<Object> result = answer.thenCompose(bytes -> decoded(signature, bytes));
+            var unused = result.whenComplete((value, failure) -> {
+                if (result.isCancelled()) {
+                    answer.cancel(false);
+                }
+            });
+            return result;
+        }
+
+        private static CompletableFuture<Object> decoded(Signature signature, byte[] bytes) {
             try {
                 return CompletableFuture.completedFuture(signature.answer(bytes));
             } catch (Exception e) {
