@@ -16,6 +16,8 @@ import java.util.function.Function;
  * <p>Each client object has a session of its own. Its operations are executed in the order of the calls, each exactly
  * once; at most {@code requestsPerSession} are under way at a time, and further ones wait their turn. Large operations
  * also wait while the cluster is slow to answer, so that they do not pile up in the replicas.
+ *
+ * <p>Its futures complete on threads that all clients share. Waiting for one of them there throws an {@link IllegalStateException}.
  */
 public interface BftClient extends AutoCloseable {
     /**

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLServerSocket;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -210,6 +211,27 @@ class ClientTest {
         BftClient client = cluster.connect(0);
         client.invoke(Counter.add(1)).thenRun(client::close).get();
         assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.CLOSED);
+    }
+
+    @Test
+    void waitingForACallInACallbackThrows() throws Exception {
+        cluster = TestCluster.of(Counter::new).replicas(1).manualStart().open();
+        BftClient client = cluster.connect(0);
+        CompletableFuture<byte[]> first = client.invoke(Counter.add(1));
+        CompletableFuture<Long> blocking = first.thenApply(
+                sum -> client.invoke(Counter.add(1)).thenApply(Counter::sum).join());
+        CompletableFuture<byte[]> harmless = first.thenApply(sum -> first.join());
+        CountDownLatch ended = new CountDownLatch(1);
+        var unused = blocking.whenComplete((sum, failure) -> ended.countDown());
+        cluster.startAll();
+        ended.await(); // A thread that waits in get() may run the callbacks itself.
+
+        assertThatThrownBy(blocking::get)
+                .cause()
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("thenCompose");
+        assertThat(Counter.sum(harmless.get())).isEqualTo(1);
+        assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(3);
     }
 
     @Test

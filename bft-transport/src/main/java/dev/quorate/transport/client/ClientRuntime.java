@@ -167,7 +167,7 @@ public final class ClientRuntime implements BftClient {
                             + maxOperationBytes + ": split it, or raise the limit");
         }
         Bytes copy = Bytes.copyOf(operation);
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        CompletableFuture<byte[]> result = new ClientFuture<>(threads);
         if (!run(() -> invocation.accept(copy, result))) {
             result.completeExceptionally(Failures.of(Reason.CLOSED));
         }
@@ -190,7 +190,7 @@ public final class ClientRuntime implements BftClient {
     private CompletableFuture<StateProof> prove(ProofQuery query, Optional<ClusterConfig> checker) {
         Objects.requireNonNull(query, "query");
         CompletableFuture<byte[]> encoded = new CompletableFuture<>();
-        CompletableFuture<StateProof> proof = new CompletableFuture<>();
+        CompletableFuture<StateProof> proof = new ClientFuture<>(threads);
         CompletableFuture<byte[]> unused = encoded.whenComplete((bytes, failure) -> complete(proof, bytes, failure));
         if (!run(() -> driver.prove(query, checker, encoded))) {
             proof.completeExceptionally(Failures.of(Reason.CLOSED));
@@ -229,7 +229,7 @@ public final class ClientRuntime implements BftClient {
 
     private CompletableFuture<MapChanges> startWatch(KeyRange range, Optional<SequenceNumber> after, Duration wait) {
         Objects.requireNonNull(range, "range");
-        CompletableFuture<MapChanges> result = new CompletableFuture<>();
+        CompletableFuture<MapChanges> result = new ClientFuture<>(threads);
         if (!run(() -> driver.watch(range, after, wait, result, this::run))) {
             result.completeExceptionally(Failures.of(Reason.CLOSED));
         }
@@ -239,7 +239,7 @@ public final class ClientRuntime implements BftClient {
     @Override
     public Backup backUp(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
-        if (loop.inEventLoop()) {
+        if (threads.inEventLoop()) {
             throw new IllegalStateException("a backup blocks, so do not take it in a callback of a client");
         }
         return backups.take(file, serviceFiles, listener);
@@ -249,7 +249,7 @@ public final class ClientRuntime implements BftClient {
     public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
         Map<ReplicaId, CompletableFuture<ReplicaStatus>> answers = new LinkedHashMap<>();
         for (ReplicaInfo replica : driver.cluster().replicas()) {
-            CompletableFuture<ReplicaStatus> answer = new CompletableFuture<>();
+            CompletableFuture<ReplicaStatus> answer = new ClientFuture<>(threads);
             if (!run(() -> driver.inspect(replica.id(), answer))) {
                 answer.completeExceptionally(Failures.of(Reason.CLOSED));
             }
@@ -271,7 +271,7 @@ public final class ClientRuntime implements BftClient {
             throw new IllegalArgumentException("a change of the configuration is an operation, and this one has "
                     + length + " bytes: more than maxOperationBytes, " + most);
         }
-        CompletableFuture<ClusterConfig> inForce = new CompletableFuture<>();
+        CompletableFuture<ClusterConfig> inForce = new ClientFuture<>(threads);
         if (!run(() -> driver.change(change, inForce))) {
             inForce.completeExceptionally(Failures.of(Reason.CLOSED));
         }

@@ -91,7 +91,8 @@ final class ClientThreads {
         return nextEpoch;
     }
 
-    private boolean inEventLoop() {
+    /** Whether the calling thread drives any client. */
+    boolean inEventLoop() {
         for (var loop : loops) {
             if (loop.inEventLoop()) {
                 return true;

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionException;
  * Everything else, such as too few replicas that answer, is an {@link InvocationException}, which tells whether the call may have
  * been executed.
  *
- * <p>A method that returns a {@link CompletableFuture} returns at once, and the future ends in the same ways. Never
- * make a blocking call on the thread that completes such a future.
+ * <p>A method that returns a {@link CompletableFuture} returns at once, and the future ends in the same ways. A blocking
+ * call on the thread that completes such a future throws an {@link IllegalStateException}.
  */
 public final class ObjectClient {
     private ObjectClient() {}

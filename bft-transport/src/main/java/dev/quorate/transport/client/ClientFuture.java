@@ -1,0 +1,50 @@
+package dev.quorate.transport.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A future that a client hands out. Waiting for it in a callback throws, because the blocked event loop could neither receive the
+ * result nor fire the timeout. The futures that are derived from it do the same.
+ */
+final class ClientFuture<T> extends CompletableFuture<T> {
+    private final ClientThreads threads;
+
+    ClientFuture(ClientThreads threads) {
+        this.threads = threads;
+    }
+
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        return new ClientFuture<>(threads);
+    }
+
+    @Override
+    public T join() {
+        requireMayWait();
+        return super.join();
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        requireMayWait();
+        return super.get();
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        if (timeout > 0) {
+            requireMayWait();
+        }
+        return super.get(timeout, unit);
+    }
+
+    private void requireMayWait() {
+        if (!isDone() && threads.inEventLoop()) {
+            throw new IllegalStateException("a callback of a client must not wait for a call, which goes on anyway:"
+                    + " use thenCompose, or give the callback a thread of its own with thenApplyAsync");
+        }
+    }
+}
