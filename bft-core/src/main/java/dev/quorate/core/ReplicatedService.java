@@ -25,6 +25,14 @@ public interface ReplicatedService {
      */
     byte[] execute(Operation operation) throws Exception;
 
+    /**
+     * The name of the method or command that an operation calls, for the log of a replica that halts or hangs in it. Empty by
+     * default. This runs on any thread, beside that operation: look only at its first bytes, and not at the state.
+     */
+    default Optional<String> methodOf(Operation operation) {
+        return Optional.empty();
+    }
+
     /** Writes the whole state. Equal states have to write equal bytes: iterate over sorted collections. */
     void snapshot(SnapshotWriter out) throws IOException;
 

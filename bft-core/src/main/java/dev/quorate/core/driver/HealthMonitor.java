@@ -5,8 +5,10 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.health.HealthJudge;
 import dev.quorate.core.health.HealthJudge.Verdict;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.ProtocolStatus;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -23,7 +25,7 @@ public final class HealthMonitor {
     private final HealthJudge judge;
     private final LongSupplier clock;
     private final BooleanSupplier isRunning;
-    private final LongSupplier serviceBusyNanos;
+    private final ServiceSteps service;
     private final LongSupplier usigOverdueNanos;
 
     /** Null while the replica recovers, which may take any time. */
@@ -33,20 +35,17 @@ public final class HealthMonitor {
     private ReplicaHealth logged = ReplicaHealth.STARTING;
     private boolean hasBeenReady;
 
-    /**
-     * @param serviceBusyNanos how long the service has been in its current step
-     * @param usigOverdueNanos how long the USIG has been late with a UI
-     */
+    /** @param usigOverdueNanos how long the USIG has been late with a UI */
     HealthMonitor(
             ClusterConfig first,
             LongSupplier clock,
             BooleanSupplier isRunning,
-            LongSupplier serviceBusyNanos,
+            ServiceSteps service,
             LongSupplier usigOverdueNanos) {
         this.judge = new HealthJudge(first, clock.getAsLong());
         this.clock = clock;
         this.isRunning = isRunning;
-        this.serviceBusyNanos = serviceBusyNanos;
+        this.service = service;
         this.usigOverdueNanos = usigOverdueNanos;
     }
 
@@ -70,7 +69,7 @@ public final class HealthMonitor {
         }
         // Without its USIG a replica cannot vote, so that counts like a thread that is blocked.
         long blockedNanos = Math.max(clock.getAsLong() - last.at(), usigOverdueNanos.getAsLong());
-        return last.healthAt(last.at() + blockedNanos, serviceBusyNanos.getAsLong());
+        return last.healthAt(last.at() + blockedNanos, service.busyNanos());
     }
 
     /** By their ids in {@code config}. None if the rounds no longer hear them. */
@@ -108,10 +107,14 @@ public final class HealthMonitor {
             return "its USIG has not answered for " + TimeUnit.NANOSECONDS.toSeconds(overdue)
                     + " s. Check its device or its process, and restart the replica";
         }
-        return last.isStale(now)
-                ? "its thread has not responded for " + TimeUnit.NANOSECONDS.toSeconds(now - last.at())
-                        + " s. Check this machine's disk"
-                : "its service has been in one step for " + TimeUnit.NANOSECONDS.toSeconds(serviceBusyNanos.getAsLong())
-                        + " s. Check this machine's disk, and take a thread dump to see what the service waits for";
+        if (last.isStale(now)) {
+            return "its thread has not responded for " + TimeUnit.NANOSECONDS.toSeconds(now - last.at())
+                    + " s. Check this machine's disk";
+        }
+        Optional<String> call = service.runningCall();
+        return "its service has been in one step for " + TimeUnit.NANOSECONDS.toSeconds(service.busyNanos()) + " s"
+                + call.map(name -> ", and is now in " + name).orElse("")
+                + ". Check this machine's disk, and take a thread dump to see what the service waits for"
+                + (call.isPresent() ? ". " + ServiceRunner.ADVICE : "");
     }
 }

@@ -46,11 +46,7 @@ public final class ReplicaDriver {
         this.service = service;
         this.usig = new UsigSteps(lifecycle, host);
         this.health = new HealthMonitor(
-                lifecycle.membership().config(),
-                host::nanoTime,
-                this::isRunning,
-                service::busyNanos,
-                usig::overdueNanos);
+                lifecycle.membership().config(), host::nanoTime, this::isRunning, service, usig::overdueNanos);
     }
 
     // --- for the rounds

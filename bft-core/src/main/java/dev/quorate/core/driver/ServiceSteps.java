@@ -77,6 +77,11 @@ public class ServiceSteps {
         return began.isPresent() ? host.nanoTime() - began.getAsLong() : 0;
     }
 
+    /** See {@link ServiceRunner#runningCall}. */
+    Optional<String> runningCall() {
+        return service.runningCall();
+    }
+
     /** Closes the open snapshot, if there is one. A host calls this last, on the service's lane, when that of snapshots has ended. */
     public void closeSnapshot() {
         OpenSnapshot last = open;

@@ -41,6 +41,9 @@ public final class ServiceRunner {
      */
     public static final int PORTION_BYTES = 4 << 20;
 
+    /** Ends each message that names a {@linkplain #runningCall call}. */
+    public static final String ADVICE = "See 'A bad call' in docs/guides/monitoring.md";
+
     private final ReplicatedService service;
 
     /** Empty unless the service is a {@link MapService}. */
@@ -54,6 +57,9 @@ public final class ServiceRunner {
     private final Map<String, Long> failures = new TreeMap<>();
 
     private SequenceNumber executed = SequenceNumber.ZERO;
+
+    /** Null between operations. An {@code Error} leaves it set. */
+    private volatile RunningCall running;
 
     /** The version of the service's present state. */
     private int version;
@@ -98,6 +104,24 @@ public final class ServiceRunner {
      * @throws IOException if the map's store has failed
      */
     public Event call(Effect.ForService effect, Consumer<Event> first) throws IOException {
+        try {
+            return carryOut(effect, first);
+        } catch (Error e) {
+            runningCall()
+                    .ifPresent(call -> LOG.error(
+                            "The service threw {} in {}. " + ADVICE,
+                            e.getClass().getName(),
+                            call));
+            throw e;
+        }
+    }
+
+    /** Names the operation that the service is working on; empty if it is doing something else. On any thread. */
+    public Optional<String> runningCall() {
+        return Optional.ofNullable(running).map(call -> call.inWords(service));
+    }
+
+    private Event carryOut(Effect.ForService effect, Consumer<Event> first) throws IOException {
         if (effect instanceof Effect.Execute execute) {
             try {
                 return execute(execute, first::accept);
@@ -155,7 +179,9 @@ public final class ServiceRunner {
                 results = new ArrayList<>();
                 bytes = 0;
             }
-            Result result = execute(operation.withServiceVersion(version));
+            running = new RunningCall(operation.withServiceVersion(version), false);
+            Result result = execute(running.operation());
+            running = null;
             checkMap(effect.sequenceNumber());
             results.add(result);
             bytes += result.value().length();
@@ -206,16 +232,17 @@ public final class ServiceRunner {
 
     /** Reads in the present state. */
     public Event.ReadDone read(Effect.Read effect) {
-        Event.ReadDone done = askService(effect);
+        Operation operation = Operation.ofFastRead(effect.read().client(), executed, effect.operation())
+                .withServiceVersion(version);
+        running = new RunningCall(operation, true);
+        Event.ReadDone done = askService(effect.read(), operation);
+        running = null;
         return maps.hasFault()
                 ? new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED))
                 : done;
     }
 
-    private Event.ReadDone askService(Effect.Read effect) {
-        RequestId id = effect.read();
-        Operation operation =
-                Operation.ofFastRead(id.client(), executed, effect.operation()).withServiceVersion(version);
+    private Event.ReadDone askService(RequestId id, Operation operation) {
         try {
             ReadResult read = service.read(operation);
             SequenceNumber stamp = read.lastChanged().orElse(executed);

@@ -1,6 +1,7 @@
 package dev.quorate.core.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -28,7 +29,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -207,19 +211,73 @@ class ServiceRunnerTest {
                 runner.judge(new Effect.Judge(seq(1), Digest.sha256(Bytes.EMPTY), List.of(operation), Bytes.EMPTY)));
     }
 
+    @Test
+    void theLogNamesTheCallThatThrowsAnError() {
+        ServiceRunner runner = new ServiceRunner(
+                new Obedient() {
+                    @Override
+                    public byte[] execute(Operation operation) {
+                        if (operation.client().value() == 7) {
+                            throw new StackOverflowError();
+                        }
+                        return new byte[0];
+                    }
+
+                    @Override
+                    public Optional<String> methodOf(Operation operation) {
+                        return Optional.of("pay\nERROR");
+                    }
+                },
+                LIMITS);
+        List<Operation> batch = Stream.of(1, 7, 2)
+                .map(client -> new Operation(new ClientId(client), seq(41), Bytes.EMPTY))
+                .toList();
+
+        List<ILoggingEvent> lines =
+                logOf(() -> assertThatThrownBy(() -> runner.call(new Effect.Execute(seq(41), batch), first -> {}))
+                        .isInstanceOf(StackOverflowError.class));
+
+        assertThat(lines)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsExactly(
+                        "The service threw java.lang.StackOverflowError in a call of pay?ERROR by client 7 at position 41. "
+                                + ServiceRunner.ADVICE);
+    }
+
+    @Test
+    void aCallHasANameOnlyWhileItRuns() {
+        List<String> names = new ArrayList<>();
+        AtomicReference<ServiceRunner> runner = new AtomicReference<>();
+        runner.set(reading(operation -> {
+            runner.get().runningCall().ifPresent(names::add);
+            return ReadResult.of(new byte[0]);
+        }));
+        execute(runner.get(), 5);
+
+        read(runner.get());
+
+        assertThat(names).containsExactly("a fast read by client 0 after position 5");
+        assertThat(runner.get().runningCall()).isEmpty();
+    }
+
     private static void assertFewLines(Runnable step) {
+        assertThat(logOf(() -> Collections.nCopies(1000, step).forEach(Runnable::run)))
+                .filteredOn(line -> line.getThrowableProxy().getClassName().equals(Clumsiness.class.getName()))
+                .hasSize(10);
+    }
+
+    private static List<ILoggingEvent> logOf(Runnable step) {
         Logger logger = (Logger) LoggerFactory.getLogger(ServiceRunner.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         logger.setLevel(Level.WARN);
         logger.addAppender(lines);
-        for (int i = 0; i < 1000; i++) {
+        try {
             step.run();
+        } finally {
+            logger.detachAppender(lines);
         }
-        logger.detachAppender(lines);
-        assertThat(lines.list)
-                .filteredOn(line -> line.getThrowableProxy().getClassName().equals(Clumsiness.class.getName()))
-                .hasSize(10);
+        return lines.list;
     }
 
     private static final class Clumsiness extends RuntimeException {

@@ -149,6 +149,11 @@ final class HostedObjects {
         }
     }
 
+    /** On any thread. */
+    Optional<String> methodOf(Bytes operation) {
+        return methods.nameOf(operation);
+    }
+
     // --- versions
 
     void serviceVersions(int oldest, int newest) {

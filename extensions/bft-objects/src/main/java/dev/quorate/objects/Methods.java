@@ -70,6 +70,24 @@ final class Methods {
         });
     }
 
+    /** The name of the method that a client calls; empty if there is no such method. It reads no arguments. On any thread. */
+    Optional<String> nameOf(Bytes operation) {
+        CodedInputStream in = CodedInputStream.newInstance(operation.unsafeArray());
+        try {
+            long id = in.readFixed64();
+            if (id != Call.DESCRIBED) {
+                return Optional.ofNullable(byId.get(id)).map(Signature::name);
+            }
+            String description = in.readString();
+            return byId.values().stream()
+                    .map(Signature::name)
+                    .filter(name -> description.startsWith(name + "("))
+                    .findFirst();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Reads the bytes of a client, which may be hostile. */
     Call read(Bytes operation) throws OperationRefusedException {
         Codec.Source in = new Codec.Source(CodedInputStream.newInstance(operation.unsafeArray()), true);

@@ -12,6 +12,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -165,6 +166,11 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     @Override
     protected final byte[] execute(Operation operation, StateMap state) throws Exception {
         return objects.execute(operation, state);
+    }
+
+    @Override
+    public final Optional<String> methodOf(Operation operation) {
+        return objects.methodOf(operation.bytes());
     }
 
     @Override
