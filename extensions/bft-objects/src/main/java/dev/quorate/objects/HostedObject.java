@@ -11,6 +11,7 @@ import dev.quorate.objects.evolution.Migrating;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +28,8 @@ final class HostedObject {
     private final StateFields fields;
     private final StoredFields stored;
     private PlainState state;
-    /** Since the last ordered call. */
-    private boolean hasServedFastReads;
+    /** Whether a fast read, a guard or a watch rule has run since the last ordered call. None of them may change the state. */
+    private boolean isDistrusted;
 
     private boolean hasWarned;
 
@@ -97,25 +98,42 @@ final class HostedObject {
      */
     byte[] call(Call call, Callable<byte[]> invocation, boolean isOrdered, boolean checksReads) throws Exception {
         if (checksReads && call.signature().isReadOnly()) {
+            undoStrayChanges();
             return checkedRead(call, invocation);
         } else if (!isOrdered) {
-            hasServedFastReads = true;
+            distrust();
             return invocation.call();
         }
-        undoFastReads();
+        undoStrayChanges();
         return ordered(call, invocation);
     }
 
-    private void undoFastReads() {
-        if (hasServedFastReads && !state.isUnchanged()) {
-            renew(); // A read has changed the fields in spite of its annotation, and perhaps at this replica only.
+    /** The object, if it guards its methods. What it changes meanwhile is undone. */
+    Optional<Guarded> guard(boolean isOrdered) {
+        if (!(state.object() instanceof Guarded)) {
+            return Optional.empty();
+        } else if (isOrdered) {
+            undoStrayChanges(); // All replicas must decide from the same state.
         }
-        hasServedFastReads = false;
+        distrust();
+        return Optional.of((Guarded) state.object());
+    }
+
+    /** Code that must not change the object is about to run. The next ordered call undoes its changes first. */
+    void distrust() {
+        isDistrusted = true;
+    }
+
+    private void undoStrayChanges() {
+        if (isDistrusted && !state.isUnchanged()) {
+            renew(); // The fields may have changed at this replica only.
+        }
+        isDistrusted = false;
     }
 
     /** Lets the object convert its state, if it does. {@link #keep()} must follow. */
     void migrate(int version) throws Exception {
-        undoFastReads();
+        undoStrayChanges();
         if (state.growsIn(version)) {
             // A replica that was restored lacks what earlier calls wrote to the new fields.
             state = state.moveTo(bound(), version - 1);

@@ -105,7 +105,7 @@ final class HostedObjects {
     // --- calls
 
     byte[] execute(Operation operation, StateMap state) throws Exception {
-        Call call = methods.in(operation.serviceVersion()).read(operation.bytes());
+        Call call = admit(operation, state, true);
         if (!call.signature().isReadOnly()) {
             lastChanged = operation.sequenceNumber();
         }
@@ -115,7 +115,7 @@ final class HostedObjects {
     }
 
     ReadResult read(Operation operation, StateMap state) throws Exception {
-        Call call = methods.in(operation.serviceVersion()).read(operation.bytes());
+        Call call = admit(operation, state, false);
         if (!call.signature().isReadOnly()) {
             throw new UnsupportedOperationException(call.signature() + " is not @ReadOnly");
         }
@@ -124,6 +124,27 @@ final class HostedObjects {
         } catch (HostedObject.Declared e) {
             return ReadResult.of(e.reply, lastChanged);
         }
+    }
+
+    /** Reads a call, unless a {@link Guarded} object refuses its client. */
+    private Call admit(Operation operation, StateMap state, boolean isOrdered) throws OperationRefusedException {
+        Methods.Found found = methods.in(operation.serviceVersion()).find(operation.bytes());
+        Optional<Guarded> guard = targets.get(found.signature()).guard(isOrdered);
+        if (guard.isPresent()) {
+            current.begin(operation, isOrdered);
+            tables.begin(state, false);
+            try {
+                if (!guard.get()
+                        .admits(operation.client(), found.signature().method().getName())) {
+                    throw new OperationRefusedException(operation.client() + " may not call "
+                            + found.signature().name());
+                }
+            } finally {
+                tables.end();
+                current.end();
+            }
+        }
+        return found.read();
     }
 
     private byte[] run(Call call, Operation operation, StateMap state, boolean isOrdered) throws Exception {
@@ -207,6 +228,7 @@ final class HostedObjects {
 
     boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
         Table<?, ?> table = tables.holding(range.from(), range.to());
+        objects.values().forEach(HostedObject::distrust);
         tables.begin(state, false);
         try {
             if (!table.mayWatch(client, range.from(), range.to().orElseThrow())) {
@@ -309,7 +331,7 @@ final class HostedObjects {
     /** The call that an operation makes; empty if it is refused. */
     Optional<Call> call(Bytes operation) {
         try {
-            return Optional.of(methods.read(operation));
+            return Optional.of(methods.find(operation).read());
         } catch (OperationRefusedException e) {
             return Optional.empty();
         }

@@ -39,6 +39,18 @@ final class Methods {
     /** A method, and how to read the arguments of an earlier version of it. */
     private record Match(Signature signature, List<Decoder<Object>> parameters, String resultShape) {}
 
+    /** A call whose method is known, and whose arguments have not been read. So none of the service's code has run yet. */
+    record Found(Signature signature, Step<Call> arguments) {
+        Call read() throws OperationRefusedException {
+            return refusingMistakes(arguments);
+        }
+    }
+
+    /** A step in reading a call. */
+    interface Step<T> {
+        T take() throws IOException, OperationRefusedException;
+    }
+
     /** @param objects the names that a refusal of the first format lists, in a version of the service */
     Methods(IntFunction<List<String>> objects) {
         this(objects, Integer.MAX_VALUE);
@@ -88,33 +100,45 @@ final class Methods {
         }
     }
 
-    /** Reads the bytes of a client, which may be hostile. */
-    Call read(Bytes operation) throws OperationRefusedException {
+    /** Finds the method that a client calls. Its bytes may be hostile. */
+    Found find(Bytes operation) throws OperationRefusedException {
         Codec.Source in = new Codec.Source(CodedInputStream.newInstance(operation.unsafeArray()), true);
-        try {
+        return refusingMistakes(() -> {
             long id = operation.length() < Long.BYTES ? 0 : in.in().readFixed64();
-            if (id != Call.DESCRIBED) {
-                return firstFormat(id, operation, in);
-            }
-            String description = in.in().readString();
-            Signature same = byDescription.get(description);
-            if (same != null) {
+            return id == Call.DESCRIBED
+                    ? described(in.in().readString(), operation, in)
+                    : firstFormat(id, operation, in);
+        });
+    }
+
+    private Found described(String description, Bytes operation, Codec.Source in) {
+        Signature same = byDescription.get(description);
+        if (same != null) {
+            return new Found(same, () -> {
                 Object[] arguments = arguments(same.parameters(), in);
                 if (!Arrays.equals(same.call(arguments), operation.unsafeArray())) {
                     throw new IOException("the arguments are written in another way");
                 }
                 return new Call(same, arguments, Optional.of(""));
-            } else if (description.length() > maxDescription) {
-                throw new UnfitException(
-                        "its description is longer than " + maxDescription + " characters: upgrade the client");
-            }
-            Match match = match(MethodShape.parse(description));
+            });
+        } else if (description.length() > maxDescription) {
+            throw new UnfitException(
+                    "its description is longer than " + maxDescription + " characters: upgrade the client");
+        }
+        Match match = match(MethodShape.parse(description));
+        return new Found(match.signature(), () -> {
             Object[] arguments = arguments(match.parameters(), in);
             if (!in.in().isAtEnd()) {
                 throw new IOException("bytes follow the arguments");
             }
             match.signature().call(arguments); // Refuses what could not be written again.
             return new Call(match.signature(), arguments, Optional.of(match.resultShape()));
+        });
+    }
+
+    private static <T> T refusingMistakes(Step<T> step) throws OperationRefusedException {
+        try {
+            return step.take();
         } catch (UnfitException e) {
             String reason = e.getMessage();
             throw new OperationRefusedException("The replicas cannot serve this client's call: "
@@ -125,12 +149,17 @@ final class Methods {
     }
 
     /** The reasons must stay as they are: a replica that replays a stored log compares its results with those in the log. */
-    private Call firstFormat(long id, Bytes operation, Codec.Source in) throws OperationRefusedException {
+    private Found firstFormat(long id, Bytes operation, Codec.Source in) throws OperationRefusedException {
         Signature signature = byId.get(id);
         if (signature == null) {
             throw new OperationRefusedException("The replicas have no such method. They have "
                     + String.join(", ", objects.apply(version)) + ", perhaps in another version than this client");
         }
+        return new Found(signature, () -> firstFormat(signature, operation, in));
+    }
+
+    private static Call firstFormat(Signature signature, Bytes operation, Codec.Source in)
+            throws OperationRefusedException {
         try {
             Object[] arguments = arguments(signature.parameters(), in);
             if (Arrays.equals(signature.firstFormat(arguments), operation.unsafeArray())) {

@@ -134,7 +134,10 @@ final class Table<K, V> {
     }
 
     boolean mayWatch(ClientId client, Bytes from, Bytes to) {
-        return layout.span(from, to).filter(span -> rule.allows(client, span)).isPresent();
+        return rule.admits(client)
+                && layout.span(from, to)
+                        .filter(span -> rule.allows(client, span))
+                        .isPresent();
     }
 
     @Override

@@ -1,10 +1,12 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
+import java.util.function.Predicate;
 
 /**
  * Says who may {@linkplain Entries#watch watch} which keys of a stored collection. A watcher sees values without calling a method, so
- * no check in a method applies to it. A rule may read the object's state, but not change it, and {@link Agreed} is not available.
+ * no check in a method applies to it. A rule may read the object's state. What it changes is undone, and {@link Agreed} is not
+ * available.
  */
 @FunctionalInterface
 public interface WatchRule<K> {
@@ -15,6 +17,27 @@ public interface WatchRule<K> {
      */
     boolean allows(ClientId client, Span<K> span);
 
+    /** Whether a client may watch any keys. A client that may not is refused before the constructors of its keys run. */
+    default boolean admits(ClientId client) {
+        return true;
+    }
+
+    /** This rule, for the clients that pass a test. All others are refused before their keys are read. */
+    default WatchRule<K> onlyFor(Predicate<ClientId> clients) {
+        WatchRule<K> rule = this;
+        return new WatchRule<>() {
+            @Override
+            public boolean admits(ClientId client) {
+                return clients.test(client) && rule.admits(client);
+            }
+
+            @Override
+            public boolean allows(ClientId client, Span<K> span) {
+                return clients.test(client) && rule.allows(client, span);
+            }
+        };
+    }
+
     /** Every client may watch every key. */
     static <K> WatchRule<K> anyone() {
         return (client, span) -> true;
@@ -22,6 +45,6 @@ public interface WatchRule<K> {
 
     /** No client may watch. This is the default. */
     static <K> WatchRule<K> nobody() {
-        return (client, span) -> false;
+        return WatchRule.<K>anyone().onlyFor(client -> false);
     }
 }
