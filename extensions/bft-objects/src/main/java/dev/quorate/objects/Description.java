@@ -33,6 +33,39 @@ final class Description {
 
     /** Throws an {@link UnfitException} that names every line of {@code earlier} that this version cannot follow. */
     void requireCompatibleWith(String earlier) {
+        check(parse(earlier));
+    }
+
+    /**
+     * The same, and both must accept the same calls and write the same bytes. Every value names the declaration of its type, so even
+     * an unused constant is a difference.
+     */
+    void requireSideBySideWith(String earlier, int version) {
+        requireCompatibleWith(earlier);
+        List<String> old = parse(earlier);
+        List<String> all = lines(Integer.MAX_VALUE);
+        Set<String> mistakes = new LinkedHashSet<>();
+        for (String line : old) {
+            if (!all.contains(line)) {
+                mistakes.add(
+                        line
+                                + ": this version has changed or removed it. Keep it as it was, and add the new form beside it");
+            }
+        }
+        for (String line : lines(version)) {
+            // A new stored collection leaves no trace until it is written.
+            if (!old.contains(line) && !line.startsWith("stored ")) {
+                mistakes.add(line + ": the earlier version lacks it. Mark what is new with @SinceVersion("
+                        + (version + 1) + ")");
+            }
+        }
+        if (!mistakes.isEmpty()) {
+            throw new UnfitException("the two cannot run side by side in service version " + version
+                    + ". Mend these, or upgrade with a stop:\n" + String.join("\n", mistakes));
+        }
+    }
+
+    private static List<String> parse(String earlier) {
         List<String> lines = earlier.replace(BYTE_ORDER_MARK, ' ')
                 .lines()
                 .map(String::strip)
@@ -42,7 +75,7 @@ final class Description {
             throw new UnfitException("this text is no description: pass what description() of the earlier version gave,"
                     + " saved as UTF-8");
         }
-        check(lines);
+        return lines;
     }
 
     /** The same for the declarations of stored collections. */
@@ -88,15 +121,24 @@ final class Description {
         return objects.get(name);
     }
 
-    @Override
-    public String toString() {
+    /** What exists in a version of the service. */
+    private List<String> lines(int version) {
         List<String> lines = new ArrayList<>();
         objects.forEach((name, object) -> {
-            lines.add("object " + name);
-            object.signatures().forEach(signature -> lines.add("method " + signature.shape()));
-            object.fields().declarations().forEach(field -> lines.add("field " + name + "." + field));
+            if (object.existsIn(version)) {
+                lines.add("object " + name);
+                object.signatures().stream()
+                        .filter(signature -> signature.since() <= version)
+                        .forEach(signature -> lines.add("method " + signature.shape()));
+                object.fields().declarations(version).forEach(field -> lines.add("field " + name + "." + field));
+            }
         });
         tables.declarations().forEach(declaration -> lines.add("stored " + declaration));
-        return String.join("\n", lines) + "\n";
+        return lines;
+    }
+
+    @Override
+    public String toString() {
+        return String.join("\n", lines(Integer.MAX_VALUE)) + "\n";
     }
 }

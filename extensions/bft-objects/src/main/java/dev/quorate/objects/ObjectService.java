@@ -11,6 +11,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -141,13 +142,30 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     /**
      * Checks that this version can read the stores of an earlier one, and serves its clients. Call it in a test, before you deploy.
-     * It compares names and types only: it cannot see that a constructor or a converter refuses a stored value.
+     * It compares names and types only: it cannot see that a constructor or a converter refuses a stored value. For an
+     * upgrade without a stop, use {@link #requireSideBySideWith}.
      *
      * @param earlier the {@link #description} of that version
      * @throws UnfitException if not; the message names each method and field in the way, and what to do
      */
     public void requireCompatibleWith(String earlier) {
         objects.description().requireCompatibleWith(earlier);
+    }
+
+    /**
+     * Checks the same, and that replicas with this code and with the earlier one can run in one cluster, as they do in an upgrade
+     * without a stop. It cannot see what the methods and constructors do: test that with both versions.
+     *
+     * @param earlier the {@link #description} of the earlier code
+     * @param serviceVersion the one that is in force during the upgrade
+     * @throws UnfitException if not; the message names each method and field in the way, and what to do
+     */
+    public void requireSideBySideWith(String earlier, int serviceVersion) {
+        if (serviceVersion < oldestServiceVersion() || serviceVersion > newestServiceVersion()) {
+            throw new UnfitException(
+                    "this code cannot run service version " + serviceVersion + ": see serviceVersions");
+        }
+        objects.description().requireSideBySideWith(earlier, serviceVersion);
     }
 
     @Override

@@ -223,9 +223,10 @@ final class StateFields {
         };
     }
 
-    /** The name and the type of each field. */
-    List<String> declarations() {
+    /** The name and the type of each field that a version of the service has. */
+    List<String> declarations(int version) {
         return fields.values().stream()
+                .filter(field -> field.since() <= version)
                 .map(field -> field.name() + " " + field.fullShape())
                 .toList();
     }
