@@ -9,7 +9,7 @@ import dev.quorate.core.ClientId;
 public interface Guarded {
     /**
      * Whether a client may call a method. Like any call, this must be deterministic. It may read the state and {@link Agreed}. What it
-     * changes is undone. If it throws, the call fails.
+     * changes in plain fields is undone. If it throws, or writes to a stored collection, the call fails.
      *
      * @param method its name in the interface, as in {@code "transfer"}
      */

@@ -30,6 +30,8 @@ final class HostedObject {
     private PlainState state;
     /** Whether a fast read, a guard or a watch rule has run since the last ordered call. None of them may change the state. */
     private boolean isDistrusted;
+    /** Whether a guard or a watch rule was among them. Then a fast read looks for changes, too, which takes its time. */
+    private boolean hasCheckedRights;
 
     private boolean hasWarned;
 
@@ -101,7 +103,10 @@ final class HostedObject {
             undoStrayChanges();
             return checkedRead(call, invocation);
         } else if (!isOrdered) {
-            distrust();
+            if (hasCheckedRights) {
+                undoStrayChanges();
+            }
+            isDistrusted = true;
             return invocation.call();
         }
         undoStrayChanges();
@@ -112,16 +117,17 @@ final class HostedObject {
     Optional<Guarded> guard(boolean isOrdered) {
         if (!(state.object() instanceof Guarded)) {
             return Optional.empty();
-        } else if (isOrdered) {
+        } else if (isOrdered || hasCheckedRights) {
             undoStrayChanges(); // All replicas must decide from the same state.
         }
         distrust();
         return Optional.of((Guarded) state.object());
     }
 
-    /** Code that must not change the object is about to run. The next ordered call undoes its changes first. */
+    /** A guard or a watch rule is about to run. The next call undoes its changes first. */
     void distrust() {
         isDistrusted = true;
+        hasCheckedRights = true;
     }
 
     private void undoStrayChanges() {
@@ -129,6 +135,7 @@ final class HostedObject {
             renew(); // The fields may have changed at this replica only.
         }
         isDistrusted = false;
+        hasCheckedRights = false;
     }
 
     /** Lets the object convert its state, if it does. {@link #keep()} must follow. */

@@ -5,8 +5,8 @@ import java.util.function.Predicate;
 
 /**
  * Says who may {@linkplain Entries#watch watch} which keys of a stored collection. A watcher sees values without calling a method, so
- * no check in a method applies to it. A rule may read the object's state. What it changes is undone, and {@link Agreed} is not
- * available.
+ * no check in a method applies to it. A rule may read the object's state. What it changes in plain fields is undone before the next
+ * call. It cannot write to stored collections, and {@link Agreed} is not available.
  */
 @FunctionalInterface
 public interface WatchRule<K> {

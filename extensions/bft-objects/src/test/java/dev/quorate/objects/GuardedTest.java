@@ -15,6 +15,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** A client without rights reaches none of the service's constructors, and no check of rights changes the state. */
+@SuppressWarnings("SameNameButDifferent")
 class GuardedTest {
     private static final ClientId OWNER = new ClientId(0);
 
@@ -125,6 +126,27 @@ class GuardedTest {
         assertRefused(() -> entries("said").watch(stranger, Span.all()), "WatchRule");
 
         assertThat(ObjectClient.of(Desk.class, owner).checks()).isZero();
+    }
+
+    @Test
+    void aFastReadDoesNotSeeWhatAGuardChanged() {
+        TwoReplicas replicas = new TwoReplicas(() -> ObjectService.of(Desk.class, Office::new));
+        replicas.callAs(1);
+        Desk desk = replicas.proxy(Desk.class);
+
+        assertRefused(() -> desk.invite(1), "may not call");
+
+        assertThat(desk.checks()).isZero();
+    }
+
+    @Test
+    void aFastReadDoesNotSeeWhatAWatchRuleChanged() {
+        TwoReplicas replicas = new TwoReplicas(() -> ObjectService.of(Desk.class, Office::new));
+        replicas.callAs(1);
+
+        assertRefused(() -> entries("said").watch(replicas, Span.all()), "WatchRule");
+
+        assertThat(replicas.proxy(Desk.class).checks()).isZero();
     }
 
     @Test
