@@ -44,15 +44,27 @@ final class Description {
         requireCompatibleWith(earlier);
         List<String> old = parse(earlier);
         List<String> all = lines(Integer.MAX_VALUE);
+        List<String> inForce = lines(version);
         Set<String> mistakes = new LinkedHashSet<>();
         for (String line : old) {
             if (!all.contains(line)) {
                 mistakes.add(
                         line
                                 + ": this version has changed or removed it. Keep it as it was, and add the new form beside it");
+            } else if (!inForce.contains(line)) {
+                // A description has no marks, so the earlier code may have it in this version.
+                mistakes.add(line + ": the earlier version has it already, so remove its @SinceVersion."
+                        + " If both have the same mark, raise the service version first");
             }
         }
-        for (String line : lines(version)) {
+        objects.forEach((name, object) -> {
+            // Snapshots list an object without fields, but not always one with only stored fields.
+            if (object.hasOnlyStoredFields(version) && isWithoutFields(name, old)) {
+                mistakes.add("object " + name + ": it had no fields, so its first stored collection changes the state."
+                        + " Put that into a new object");
+            }
+        });
+        for (String line : inForce) {
             // A new stored collection leaves no trace until it is written.
             if (!old.contains(line) && !line.startsWith("stored ")) {
                 mistakes.add(line + ": the earlier version lacks it. Mark what is new with @SinceVersion("
@@ -63,6 +75,13 @@ final class Description {
             throw new UnfitException("the two cannot run side by side in service version " + version
                     + ". Mend these, or upgrade with a stop:\n" + String.join("\n", mistakes));
         }
+    }
+
+    private static boolean isWithoutFields(String object, List<String> lines) {
+        return lines.contains("object " + object)
+                && lines.stream()
+                        .noneMatch(line ->
+                                line.startsWith("field " + object + ".") || line.startsWith("stored " + object + "."));
     }
 
     private static List<String> parse(String earlier) {

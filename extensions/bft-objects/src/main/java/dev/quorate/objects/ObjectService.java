@@ -154,7 +154,8 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     /**
      * Checks the same, and that replicas with this code and with the earlier one can run in one cluster, as they do in an upgrade
-     * without a stop. It cannot see what the methods and constructors do: test that with both versions.
+     * without a stop. It compares names and types only. It cannot see what methods, constructors and converters do, nor a change of
+     * {@code throws}, {@link ReadOnly} or {@link Guarded}, nor a {@code SinceVersion} that was removed too early: test with both versions.
      *
      * @param earlier the {@link #description} of the earlier code
      * @param serviceVersion the one that is in force during the upgrade

@@ -8,6 +8,7 @@ import dev.quorate.objects.evolution.SinceVersion;
 import org.junit.jupiter.api.Test;
 
 /** The check for an upgrade without a stop passes code that writes the same states, and names what would split a cluster. */
+@SuppressWarnings("SameNameButDifferent")
 class SideBySideTest {
     interface Accounts {
         void open(String name);
@@ -68,6 +69,30 @@ class SideBySideTest {
         }
     }
 
+    static final class Counting implements Accounts {
+        long opened;
+
+        @Override
+        public void open(String name) {
+            opened++;
+        }
+    }
+
+    static final class CountingLater implements Accounts {
+        @SinceVersion(1)
+        long opened;
+
+        @Override
+        public void open(String name) {
+            opened++;
+        }
+    }
+
+    static final class Stateless implements Accounts {
+        @Override
+        public void open(String name) {}
+    }
+
     private final ObjectService first = ObjectService.of(Accounts.class, First::new);
     private final ObjectService versioned =
             ObjectService.of(Later.Accounts.class, WithVersion::new).serviceVersions(0, 1);
@@ -99,6 +124,26 @@ class SideBySideTest {
     void whatIsNewInTheVersionInForceIsNamed() {
         assertThatThrownBy(() -> versioned.requireSideBySideWith(first.description(), 1))
                 .hasMessageContainingAll("method Accounts.freeze", "field Accounts.freezes", "@SinceVersion(2)");
+    }
+
+    @Test
+    void aMarkOnWhatExistsAlreadyIsNamed() {
+        ObjectService running = ObjectService.of(Accounts.class, Counting::new);
+        ObjectService next =
+                ObjectService.of(Accounts.class, CountingLater::new).serviceVersions(0, 1);
+        assertThat(TwoReplicas.state(next)).isNotEqualTo(TwoReplicas.state(running));
+
+        assertThatThrownBy(() -> next.requireSideBySideWith(running.description(), 0))
+                .hasMessageContainingAll("field Accounts.opened", "@SinceVersion");
+    }
+
+    @Test
+    void theFirstStoredCollectionOfAnObjectWithoutFieldsIsNamed() {
+        ObjectService running = ObjectService.of(Accounts.class, Stateless::new);
+        assertThat(TwoReplicas.state(first)).isNotEqualTo(TwoReplicas.state(running));
+
+        assertThatThrownBy(() -> first.requireSideBySideWith(running.description(), 0))
+                .hasMessageContainingAll("object Accounts", "new object");
     }
 
     @Test

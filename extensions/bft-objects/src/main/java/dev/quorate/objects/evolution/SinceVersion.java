@@ -16,7 +16,8 @@ import java.lang.annotation.Target;
  *   <li>A new object needs the mark on all methods of its interface. It exists from the first of their versions on.
  * </ul>
  *
- * <p>A new stored collection needs no mark, because it leaves no trace until it is written.
+ * <p>A new stored collection needs no mark, because it leaves no trace until it is written. Only an object that had no fields at
+ * all cannot get one like this.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
