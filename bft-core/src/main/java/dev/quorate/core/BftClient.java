@@ -26,7 +26,7 @@ public interface BftClient extends AutoCloseable {
      * <p>The future completes with the result that at least one correct replica vouches for, or exceptionally with an
      * {@link InvocationException}: at the latest after {@code clientTimeoutMillis}. It completes on a thread of the client,
      * so callbacks have to return quickly. Cancelling it withdraws an operation that still waits in the client. One that has been
-     * sent is executed anyway, and the caller cannot tell which of the two happened.
+     * sent goes on, and the caller cannot tell which of the two happened.
      *
      * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent. The client refuses it at once if
      * 64 times {@code requestsPerSession} operations are already waiting, besides those that may be under way. If operations
