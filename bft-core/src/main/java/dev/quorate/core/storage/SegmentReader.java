@@ -102,8 +102,10 @@ final class SegmentReader {
         while (move(offset)) {
             int last = window.limit() - EntryFormat.HEADER_BYTES;
             int at = window.position();
+            byte[] bytes = window.array();
             for (; at <= last; at += EntryFormat.ALIGNMENT) {
-                if (window.getInt(at) == EntryFormat.MAGIC) {
+                // Most of a segment is zeros, and a cold JVM reads an array much faster than a buffer.
+                if (bytes[at] != 0 && window.getInt(at) == EntryFormat.MAGIC) {
                     EntryFormat.Header header = format.header(window.position(at), windowStart + at);
                     provenEnd = header == null ? provenEnd : Math.max(provenEnd, header.reported());
                 }
