@@ -81,8 +81,9 @@
     <test.jvmArguments/>
     <!-- The profile "long" runs these tests, too. -->
     <excludedGroups>long</excludedGroups>
-    <!-- Test JVMs end before the optimising compiler has paid for itself. -->
-    <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.compiler>
+    <!-- Test JVMs end before the optimising compiler has paid for itself, except in the inner loops of cryptography. The JVM would
+         print a line for each method that it leaves out. -->
+    <test.compiler>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
     <!-- Two test JVMs run at a time, so a collector with several threads only adds work. -->
     <test.collector>-XX:+UseSerialGC</test.collector>
     <!-- No test waits for a time; this ends a build that hangs. -->

@@ -119,7 +119,7 @@
               <timeoutFactor>3</timeoutFactor>
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
-              <argLine>-ea -Xmx600m -XX:+UseSerialGC ${test.compiler} ${test.jvmArguments}</argLine>
+              <argLine>-ea -Xmx600m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m ${test.jvmArguments}</argLine>
               <outputFormats>XML,HTML</outputFormats>
               <verbosity>NO_SPINNER</verbosity>
             </configuration>

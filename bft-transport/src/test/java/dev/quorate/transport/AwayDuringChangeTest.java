@@ -60,6 +60,7 @@ class AwayDuringChangeTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaThatFindsNoPeerAnyMoreComesBackWithTheCurrentConfiguration() throws Exception {
         open(4);
         comesBack(
@@ -72,6 +73,7 @@ class AwayDuringChangeTest {
 
     /** Each epoch begins with replica 0 as its primary. No timer helps here, and only one replica sends a result whole. */
     @Test
+    @Tag("long")
     void nobodyWaitsInTheNextEpochForAReplicaThatIsDown() throws Exception {
         Limits patient = Patience.limits()
                 .with(Limit.VIEW_TIMEOUT, 600_000)

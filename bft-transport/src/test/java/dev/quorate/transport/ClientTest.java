@@ -111,6 +111,7 @@ class ClientTest {
 
     /** Operations are gathered for a moment, to share a signature; an ordered read that was called later overtook them. */
     @Test
+    @Tag("long")
     void operationsAreOrderedInTheOrderOfTheCalls() throws IOException {
         start(1, Patience.limits());
         try (BftClient client = cluster.connect(0)) {

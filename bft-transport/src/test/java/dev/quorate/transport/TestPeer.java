@@ -206,7 +206,8 @@ public final class TestPeer implements AutoCloseable {
     private static SSLContext context(Identity identity) {
         try {
             KeyCertificate own = KeyCertificate.of(identity, SignatureScheme.DEFAULT);
-            KeyStore store = KeyStore.getInstance("PKCS12");
+            KeyStore store =
+                    KeyStore.getInstance("JKS"); // PKCS12 would spend more on its password than TLS on a handshake.
             store.load(null, null);
             store.setKeyEntry("own", own.privateKey(), new char[0], new X509Certificate[] {own.certificate()});
             KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");

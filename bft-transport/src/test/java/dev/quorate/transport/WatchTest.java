@@ -48,6 +48,7 @@ class WatchTest {
     }
 
     @Test
+    @Tag("long")
     void aClientMayHaveHundredsOfWatchesAndOrdersNothingForThem() throws Exception {
         try (TestCluster cluster = TestCluster.of(Keys::new).open()) {
             BftClient client = cluster.client(0);

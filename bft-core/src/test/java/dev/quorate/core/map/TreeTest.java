@@ -16,12 +16,14 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TreeTest {
     private static final SequenceNumber FIRST = new SequenceNumber(1);
 
     @Property(tries = 12, seed = "31")
+    @Tag("long")
     void behavesLikeATreeMapWhileItGrowsAndShrinks(@ForAll long seed) throws StoreException {
         RandomWrites writes = new RandomWrites(seed, Math.floorMod(seed, 2) == 0 ? 40 : 8000);
         MapStore store = MapStore.open(new MemoryEngine(), new MapStore.Memory(1 << 16, 1 << 20));

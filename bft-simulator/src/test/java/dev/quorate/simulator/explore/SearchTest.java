@@ -47,6 +47,7 @@ final class SearchTest {
     }
 
     @Test
+    @Tag("long")
     void demandsProgressFromTheLastState() {
         CoreFactory loyal = BrokenCores.ignoringMessages(ReqViewChange.class);
 
@@ -118,6 +119,7 @@ final class SearchTest {
     }
 
     @Test
+    @Tag("long")
     void endsWhenMoreDisturbancesLeadToNoNewState() {
         SmallWorld world = world("minbft/client/liar-2");
 

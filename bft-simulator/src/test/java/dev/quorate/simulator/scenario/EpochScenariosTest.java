@@ -16,6 +16,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.simulator.node.Ending;
 import dev.quorate.simulator.node.Places;
+import dev.quorate.testing.FirstCasesInGate;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -202,6 +203,7 @@ class EpochScenariosTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 8, 10, 13, 16, 20})
+    @FirstCasesInGate(4)
     void aReplicaCrashesWhileItsEpochEnds(int diskOperations) {
         execute(0, 3);
         cluster.client(2).change(sign(cluster.config(0), add(4)));

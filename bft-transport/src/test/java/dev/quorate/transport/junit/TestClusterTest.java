@@ -35,6 +35,7 @@ class TestClusterTest {
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void anIsolatedPrimaryIsReplacedAndCatchesUpOnceItIsReconnected(Protocol protocol) {
         try (TestCluster cluster = counters().protocol(protocol).open()) {
             add(cluster, 1);
@@ -61,6 +62,7 @@ class TestClusterTest {
 
     /** Its peers dial the last replica, and the epoch ends while it is away. */
     @Test
+    @Tag("long")
     void aReplicaThatWasIsolatedDuringAChangeIsNeededAfterwards() {
         try (TestCluster cluster = counters().open()) {
             cluster.isolate(3);

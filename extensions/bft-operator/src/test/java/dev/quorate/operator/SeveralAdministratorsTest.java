@@ -44,6 +44,7 @@ class SeveralAdministratorsTest {
     }
 
     @Test
+    @Tag("long")
     void aChangeThatWaitsKeepsItsTrustedCountersIfItsCommandIsRepeated() throws Exception {
         terminal.expect(1, "protocol", dir, "minbft");
         terminal.expect(0, "sign", second.path().toString(), change(1));
@@ -132,6 +133,7 @@ class SeveralAdministratorsTest {
 
     /** Else they would have to sign one change after the other. */
     @Test
+    @Tag("long")
     void allGetTheirKeysAtOnceAndTheSameOnesIfTheCommandIsRepeated() throws Exception {
         ClusterConfig before = cluster.folder().config();
         terminal.expect(1, "keys", "rotate", dir, "all");

@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -155,6 +156,7 @@ class BackupCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aScanListsAllThatWasAskedForOrFails() {
         assertThat(ends(0, "scan", dir).out().lines()).hasSize(10);
         assertThat(ends(0, "scan", dir, "--limit", "10000").out().lines()).hasSize(10);

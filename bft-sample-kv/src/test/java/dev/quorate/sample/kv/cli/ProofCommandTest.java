@@ -182,6 +182,7 @@ class ProofCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aStoreThatHasNotFinishedMigratingProvesNothing() throws Exception {
         create(Protocol.PBFT, 1);
         Files.delete(folder.storeFile());

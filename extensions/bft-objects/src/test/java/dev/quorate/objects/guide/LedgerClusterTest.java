@@ -91,6 +91,7 @@ class LedgerClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aLaterVersionServesWatchesAndProvesWhatBothVersionsWrote() throws Exception {
         pay("ann", 5);
         cluster.upgrade(() ->
