@@ -82,8 +82,8 @@
     <!-- The profile "long" runs these tests, too. -->
     <excludedGroups>long</excludedGroups>
     <!-- Test JVMs end before the optimising compiler has paid for itself, except in the inner loops of cryptography. The JVM would
-         print a line for each method that it leaves out. -->
-    <test.compiler>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
+         print a line for each method that it leaves out. Verifying the same libraries in each JVM is left to the long suite. -->
+    <test.compiler>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
     <!-- Two test JVMs run at a time, so a collector with several threads only adds work. -->
     <test.collector>-XX:+UseSerialGC</test.collector>
     <!-- No test waits for a time; this ends a build that hangs. -->

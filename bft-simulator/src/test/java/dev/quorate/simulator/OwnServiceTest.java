@@ -91,7 +91,17 @@ final class OwnServiceTest {
     void aDeterministicServiceKeepsEveryInvariant() {
         Simulation simulation = Simulation.of(() -> new TicketOffice(TreeSet::new), OwnServiceTest::operation);
 
-        for (long seed = 0; seed < 10; seed++) {
+        for (long seed = 0; seed < 3; seed++) {
+            simulation.run(seed).requireHolds();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void itKeepsThemInFurtherRuns() {
+        Simulation simulation = Simulation.of(() -> new TicketOffice(TreeSet::new), OwnServiceTest::operation);
+
+        for (long seed = 3; seed < 10; seed++) {
             simulation.run(seed).requireHolds();
         }
     }

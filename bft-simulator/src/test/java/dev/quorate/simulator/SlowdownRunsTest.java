@@ -67,6 +67,7 @@ final class SlowdownRunsTest {
     }
 
     @Test
+    @Tag("long")
     void replicasThatKeepAPrimaryWhichOrdersOnlyNullBatchesAreCaught() {
         long seed = seeds(Protocol.MINBFT, ByzantineKind.ORDERS_NULL_BATCHES)
                 .findFirst()

@@ -30,11 +30,11 @@ final class SearchTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
+                Arguments.of("pbft/client/liar-3", BrokenCores.credulousClients()),
                 Arguments.of("pbft/one-view-change/liar-0", BrokenCores.replicas(BrokenParts.MixedVotes::new)),
                 Arguments.of("pbft/one-view-change/liar-1", BrokenCores.replicas(BrokenParts.OneSidedNewView::new)),
                 Arguments.of("minbft/one-view-change/liar-1", BrokenCores.minbft(BrokenMinParts.FewLeft::new)),
-                Arguments.of("minbft/one-view-change/liar-2", BrokenCores.unverifiedUis()),
-                Arguments.of("pbft/client/liar-3", BrokenCores.credulousClients()));
+                Arguments.of("minbft/one-view-change/liar-2", BrokenCores.unverifiedUis()));
     }
 
     @ParameterizedTest(name = "{index}: {0}")
@@ -58,6 +58,7 @@ final class SearchTest {
     }
 
     @Test
+    @Tag("long")
     void anExceptionIsAViolation() {
         CoreFactory fragile = BrokenCores.ignoring(event -> {
             if (event instanceof Event.Received received

@@ -57,6 +57,7 @@ final class SmallWorldsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("worlds")
+    @FirstCasesInGate(8)
     void theRoundsReachWhatTheWorldIsAbout(SmallWorld world) {
         List<String> rounds = new Search(world, CoreFactory.PRODUCTION)
                 .undisturbed().play(10_000, cluster -> {}).stream()

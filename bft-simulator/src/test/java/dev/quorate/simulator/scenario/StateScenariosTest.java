@@ -2,6 +2,7 @@ package dev.quorate.simulator.scenario;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ final class StateScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("G3 no checkpoint becomes stable, and that is said")
+    @FirstCasesInGate
     void g3NoCheckpoints(Protocol protocol) {
         StateScripts.g3NoCheckpoints(protocol, CoreFactory.PRODUCTION);
     }

@@ -46,6 +46,7 @@ class FormerNamesTest {
     }
 
     @Test
+    @Tag("long")
     void aRecorderOfOnesOwnIsToldWhatReplicasDo() {
         List<TraceEvent> events = new ArrayList<>();
         TraceRecorder recorder = events::add;

@@ -18,6 +18,7 @@ import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvOperation;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,21 +76,22 @@ class EarlierReleasesTest {
             strings = {
                 "4e7a5d6-pbft",
                 "4e7a5d6-minbft",
+                "58424897-pbft",
+                "58424897-minbft",
+                "3ca4e206-pbft",
+                "3ca4e206-minbft",
                 "4e7a5d6-minbft-long",
                 "4e7a5d6-minbft-rejoined",
                 "5c8be03-pbft",
                 "5c8be03-minbft",
                 "e8522c4-minbft",
-                "58424897-pbft",
-                "58424897-minbft",
                 "58424897-minbft-synced",
                 "f9dd009b-pbft",
                 "f9dd009b-minbft-synced",
                 "c7b98b14-pbft-map",
-                "8af98cb2-minbft-level-2",
-                "3ca4e206-pbft",
-                "3ca4e206-minbft"
+                "8af98cb2-minbft-level-2"
             })
+    @FirstCasesInGate(6)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
         KvFolder folder = unpack(release);
         Epoch stored = folder.config().epoch();
@@ -124,6 +126,7 @@ class EarlierReleasesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"3ca4e206-pbft", "3ca4e206-minbft"})
+    @FirstCasesInGate
     void theLevelIsRaisedRightAfterTheUpgrade(String release) throws Exception {
         KvFolder folder = unpack(release);
         start(folder);

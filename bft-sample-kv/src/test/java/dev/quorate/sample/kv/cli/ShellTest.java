@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.ExternalTerminal;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import picocli.CommandLine;
@@ -39,6 +40,7 @@ class ShellTest {
     }
 
     @Test
+    @Tag("long")
     void aScriptMayComeThroughAPipe() throws Exception {
         Process shell = Cli.start("shell", folder.toString());
         shell.getOutputStream().write("""

@@ -37,6 +37,7 @@ class RandomObjectsTest {
     private final Map<String, Integer> outcomes = new TreeMap<>();
 
     @Test
+    @Tag("long")
     void aRestoredObjectBehavesLikeOneThatRanOn() throws Exception {
         assertThat(run(24, 60)).isEqualTo("6f0940efdfe454bb");
     }
