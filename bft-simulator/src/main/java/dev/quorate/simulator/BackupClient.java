@@ -44,6 +44,7 @@ final class BackupClient implements BackupChannel, SimNetwork.Node, SessionRun.L
 
     private SessionRun session;
     private Stepper stepper;
+    private ClusterConfig attempted;
     private long deadlineNanos;
     private long lastTicket;
     private long lastFetch;
@@ -98,6 +99,11 @@ final class BackupClient implements BackupChannel, SimNetwork.Node, SessionRun.L
         return file.toByteArray();
     }
 
+    /** The configuration of the last attempt. Production verifies the file with it, since its epoch may end during the last END. */
+    ClusterConfig attempted() {
+        return attempted;
+    }
+
     private void await(long untilNanos, BooleanSupplier condition) {
         stepper.runUntil(Math.min(untilNanos, deadlineNanos), () -> isClosed() || condition.getAsBoolean());
         if (isClosed() || world.now() >= deadlineNanos || world.violation().isPresent()) {
@@ -112,6 +118,7 @@ final class BackupClient implements BackupChannel, SimNetwork.Node, SessionRun.L
 
     @Override
     public SequenceNumber order(ClusterConfig config) {
+        attempted = config;
         isOrdering = true;
         session.orderBackup(++lastTicket, config.fingerprint().toBytes());
         await(Long.MAX_VALUE, () -> !isOrdering);

@@ -106,7 +106,10 @@ final class Backups {
         SequenceNumber acknowledged = checker.acknowledged();
         byte[] file = client.take(stepper, deadlineNanos, listener);
         world.note(Situation.BACKUP_COMPLETED, client.peer(), "has taken a backup of " + file.length + " bytes");
-        checker.judge(file, client.cluster(), acknowledged).ifPresent(world::violated);
+        if (!client.attempted().epoch().equals(client.cluster().epoch())) {
+            world.coverage().count("backup outlasts its epoch");
+        }
+        checker.judge(file, client.attempted(), acknowledged).ifPresent(world::violated);
     }
 
     private boolean canGoOn() {

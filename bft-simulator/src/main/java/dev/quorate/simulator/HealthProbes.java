@@ -42,12 +42,12 @@ final class HealthProbes {
     void start() {
         // Arrivals count, not the sender's state: a link may hold frames back for long, and a liar may send anything.
         world.journal().listen(event -> {
-            if (event instanceof SimEvent.Delivered frame
-                    && frame.from() instanceof Peer.OfReplica
-                    && !rejoining.contains(frame.from())) {
-                checker.heard(frame.from(), frame.to(), frame.atNanos());
+            if (event instanceof SimEvent.Delivered frame) {
+                heard(frame.from(), frame.to());
             }
         });
+        // A replica that waits for its disk hears a message only when it gets to it.
+        world.onHandled(this::heard);
         world.observe(observation -> {
             if (observation instanceof Observation.Began began) {
                 Peer replica = new Peer.OfReplica(began.replica());
@@ -57,6 +57,12 @@ final class HealthProbes {
             }
         });
         probe();
+    }
+
+    private void heard(Peer from, Peer to) {
+        if (from instanceof Peer.OfReplica && !rejoining.contains(from)) {
+            checker.heard(from, to, world.now());
+        }
     }
 
     private void probe() {

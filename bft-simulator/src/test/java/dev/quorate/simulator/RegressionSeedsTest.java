@@ -165,6 +165,15 @@ final class RegressionSeedsTest {
                 "liveness not demanded: more than f members of a smaller cluster were faulty or had wrong clocks");
     }
 
+    /** The next configuration has other replicas, so it cannot prove the backup. */
+    @Test
+    @Tag("long")
+    void anEpochMayEndWhileAFinishedBackupWaitsForItsConfirmations() {
+        run(Simulation.ofRegisters().protocol(PBFT).manyChanges(), 562);
+
+        requireSituation("backup outlasts its epoch");
+    }
+
     /** Both other replicas are replaced while it is cut off. */
     @Test
     void aReplicaThatKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {

@@ -158,6 +158,11 @@ final class EpochRun implements Network {
         public void answer(Bytes frame) {
             world.network().send(new Packet(replica.peer(), frame), machine);
         }
+
+        @Override
+        public void handled(Verified<? extends Message> message) {
+            world.handled(machine, replica.peer());
+        }
     }
 
     // --- what the protocol does

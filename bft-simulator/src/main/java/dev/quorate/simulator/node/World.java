@@ -4,6 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.Coverage;
 import dev.quorate.simulator.check.Checker;
 import dev.quorate.simulator.check.Observation;
@@ -43,6 +44,7 @@ public final class World {
     private final List<Checker> checkers = new ArrayList<>();
     private final List<Consumer<Observation>> observers = new ArrayList<>();
     private final List<BiConsumer<ReplicaId, Notice>> noticeListeners = new ArrayList<>();
+    private final List<BiConsumer<Peer, Peer>> handlingListeners = new ArrayList<>();
 
     private Violation violation;
 
@@ -149,6 +151,15 @@ public final class World {
         for (BiConsumer<ReplicaId, Notice> listener : noticeListeners) {
             listener.accept(machine, notice);
         }
+    }
+
+    /** From now on {@code listener} gets the machines of the sender and the receiver whenever a replica has handled a message. */
+    public void onHandled(BiConsumer<Peer, Peer> listener) {
+        handlingListeners.add(listener);
+    }
+
+    void handled(Peer from, Peer to) {
+        handlingListeners.forEach(listener -> listener.accept(from, to));
     }
 
     /** Shows the checkers something that a correct replica or client did. */
