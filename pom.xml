@@ -79,8 +79,8 @@
 
     <!-- For tests. Empty here: profiles and the command line set it. -->
     <test.jvmArguments/>
-    <!-- The profile "long" runs these tests, too. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- The profiles of the same names run these tests, too. -->
+    <excludedGroups>long,lint</excludedGroups>
     <!-- Test JVMs end before the optimising compiler has paid for itself, except in the inner loops of cryptography. The JVM would
          print a line for each method that it leaves out. Verifying the same libraries in each JVM is left to the long suite. -->
     <test.compiler>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
@@ -326,8 +326,11 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Checks all code with Error Prone and the formatter, and builds the starter. .ci/run switches it on. -->
+      <!-- Checks all code with Error Prone, the formatter and the rules on layers, and builds the starter. .ci/run switches it on. -->
       <id>lint</id>
+      <properties>
+        <excludedGroups>long</excludedGroups>
+      </properties>
       <modules>
         <module>starter</module>
       </modules>

@@ -88,6 +88,7 @@ final class UpgradeRunsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
+    @FirstCasesInGate
     void aMigrationThatDoesNotRunOnceIsFoundEvenIfAllReplicasAgree(int times) {
         CoreFactory broken = new CoreFactory() {
             @Override

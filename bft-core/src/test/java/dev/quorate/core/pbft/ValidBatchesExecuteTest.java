@@ -65,7 +65,8 @@ class ValidBatchesExecuteTest {
     private LoopbackCluster cluster;
 
     static Stream<Arguments> runs() {
-        return IntStream.rangeClosed(1, Integer.getInteger("batches.seeds", 8))
+        return IntStream.rangeClosed(
+                        1, Integer.getInteger("batches.seeds", Boolean.getBoolean("quorate.test.long") ? 8 : 2))
                 .boxed()
                 .flatMap(seed -> Stream.of(Protocol.values())
                         .flatMap(protocol -> Stream.of(false, true).map(later -> Arguments.of(protocol, later, seed))));

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a run demands after the faults have healed, it notices when it is missing. */
@@ -53,6 +54,7 @@ final class BrokenRecoveryTest {
     }
 
     @Test
+    @Tag("long")
     void aDivergedReplicaThatNeverGetsTheRightStateFailsTheRun() {
         CoreFactory cores = BrokenCores.ignoring(event ->
                 event instanceof Event.Received received && received.message().message() instanceof StatePart);

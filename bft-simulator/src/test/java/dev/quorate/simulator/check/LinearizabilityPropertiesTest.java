@@ -70,6 +70,13 @@ class LinearizabilityPropertiesTest {
     }
 
     @Property(tries = 200, seed = "1")
+    @Tag("long")
+    void impossibleResultIsCaughtInManyHistories(
+            @ForAll("seeds") long seed, @ForAll @IntRange(min = 1, max = 8) int clients) {
+        impossibleResultIsCaught(seed, clients);
+    }
+
+    @Property(tries = 30, seed = "1")
     void impossibleResultIsCaught(@ForAll("seeds") long seed, @ForAll @IntRange(min = 1, max = 8) int clients) {
         Random random = new Random(seed);
         History history = overlapping(random, 150, clients);

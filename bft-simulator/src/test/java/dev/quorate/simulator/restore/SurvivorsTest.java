@@ -76,6 +76,7 @@ class SurvivorsTest {
     /** Replica 0 has a batch of view 0 at position 1, where view 1 has committed another. */
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @FirstCasesInGate
     void theHigherViewWins(Protocol protocol) throws IOException {
         Scenario scenario = cluster(protocol, 0);
         // In PBFT only the primary prepares. In MinBFT its PREPARE reaches nobody.

@@ -60,6 +60,7 @@ final class StateScenariosTest {
 
     @Test
     @DisplayName("T5 f sources never answer, and one of them asks all the time")
+    @Tag("long")
     void t5ASilentSourceAndAGreedyReplica() {
         StateScripts.t5ASilentSourceAndAGreedyReplica(CoreFactory.PRODUCTION);
     }

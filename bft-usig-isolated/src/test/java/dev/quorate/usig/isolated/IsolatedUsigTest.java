@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 
 /** The contract, each USIG behind its socket. What needs processes of their own is in {@link KillTest}. */
+@Tag("long")
 class IsolatedUsigTest extends UsigContract {
     private final Map<Path, UsigServer> servers = new ConcurrentHashMap<>();
 

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A synced USIG on a disk that fails and loses power in every way the ring is made for. */
@@ -46,6 +47,12 @@ class CrashPropertyTest {
     }
 
     @Property(tries = 150, seed = "1")
+    @Tag("long")
+    void thisHoldsForManySeeds(@ForAll long seed) throws IOException {
+        whateverHappensNoCounterIsGivenToTwoMessages(seed);
+    }
+
+    @Property(tries = 30, seed = "1")
     void whateverHappensNoCounterIsGivenToTwoMessages(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         MemoryStorage disk = emptyDisk();

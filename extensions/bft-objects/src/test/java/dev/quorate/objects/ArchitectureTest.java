@@ -6,9 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
+@ArchTag("lint")
 @AnalyzeClasses(packages = "dev.quorate.objects", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String SIMULATION = "dev.quorate.objects.ObjectSimulation.*";

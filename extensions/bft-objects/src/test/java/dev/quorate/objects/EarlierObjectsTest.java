@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ class EarlierObjectsTest {
      * used up version 3, a put with version 4, and a replacement of that version.
      */
     @Test
+    @Tag("long")
     void aStoreWithANullKeyOpens() throws Exception {
         unpack("58424897-null-key");
         try (TestCluster cluster =

@@ -26,6 +26,7 @@ class ObjectSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void callsMayBeChosen() {
         ObjectSimulation.of(
                         Accounts.class,
@@ -173,6 +174,7 @@ class ObjectSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void dependenceOnTheOrderOfAnImmutableSetIsFound() {
         assertThatThrownBy(
                         () -> ObjectSimulation.of(Duty.class, FirstMember::new).requireHolds(3))

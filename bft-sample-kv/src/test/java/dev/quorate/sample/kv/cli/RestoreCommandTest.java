@@ -105,6 +105,7 @@ class RestoreCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aCutOrDamagedFileLeavesNoCluster() throws Exception {
         try (TestCluster old = cluster(Protocol.PBFT)) {
             fill(old, 0, KEYS, 10);

@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The overrides only move the slowest tests out of the gate. */
+@Tag("long")
 class DurableContractTest extends SwtpmContract {
     @Override
     Mode mode() {

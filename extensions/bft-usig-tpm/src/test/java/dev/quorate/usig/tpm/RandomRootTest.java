@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.usig.UniqueIdentifier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +39,7 @@ class RandomRootTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
-    @FirstCasesInGate
+    @Tag("long")
     void aShortWalkGivesNoCounterToTwoMessages(Mode mode) throws IOException {
         assertThat(walk(mode, CERTIFIED, FEW_MOVES).values())
                 .hasSizeGreaterThan(3)

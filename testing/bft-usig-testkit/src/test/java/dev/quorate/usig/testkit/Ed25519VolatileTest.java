@@ -3,7 +3,9 @@ package dev.quorate.usig.testkit;
 import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.software.Ed25519UsigProvider;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
+@Tag("long")
 class Ed25519VolatileTest extends UsigContract {
     @Override
     protected UsigProvider provider() {
