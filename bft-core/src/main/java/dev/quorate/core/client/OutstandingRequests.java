@@ -174,10 +174,14 @@ final class OutstandingRequests {
         }
     }
 
-    /** A new epoch has begun: seals the requests anew, forgets their replies, and sends them again. */
+    /** A new epoch has begun: seals the requests anew, forgets their replies, and sends them again. The timer starts over. */
     void startOver(Sealer sealer, List<ClientEffect> effects) {
         byNumber.values().forEach(request -> request.startOver(sealer.seal(request.request.message())));
         loseAll(effects);
+        if (!byNumber.isEmpty()) {
+            timeout = times.retry(weight); // The old one rests on estimates that the epoch has ended.
+            expireIn(timeout, effects);
+        }
     }
 
     /** Counts all requests in flight as lost, and begins to send them again. Asks all replicas for the missing whole results. */

@@ -127,6 +127,15 @@ class OverloadTest {
         client.waits(1).sendsToAll(1, "a").sendsToAll(3, "c").nothingElse();
     }
 
+    /** Replicas that are still installing the epoch's first state may not answer what the client sends at once. */
+    @Test
+    void aNewEpochEndsTheBackOff() {
+        client.invokes(1, "a").whatever().waits(750).whatever();
+        client.epochBegins().sendsToAll(1, "a").nothingElse();
+        client.waits(99).nothingElse();
+        client.waits(1).sendsToAll(1, "a").nothingElse();
+    }
+
     @Test
     void progressEndsTheBackOff() {
         client.invokesAll(1, "a", "b").whatever().waits(700).whatever();
