@@ -174,13 +174,14 @@ final class OutstandingRequests {
         }
     }
 
-    /** A new epoch has begun: seals the requests anew, forgets their replies, and sends them again. The timer starts over. */
+    /** A new epoch has begun: seals the requests anew, forgets their replies, and sends them again. The back-off ends. */
     void startOver(Sealer sealer, List<ClientEffect> effects) {
         byNumber.values().forEach(request -> request.startOver(sealer.seal(request.request.message())));
         loseAll(effects);
         if (!byNumber.isEmpty()) {
             timeout = times.retry(weight); // The old one rests on estimates that the epoch has ended.
-            expireIn(timeout, effects);
+            // Never later than before: a faulty replica could end an epoch just before each expiry.
+            expireIn(Math.max(0, Math.min(timeout, expiresAt - times.now())), effects);
         }
     }
 

@@ -136,6 +136,18 @@ class OverloadTest {
         client.waits(1).sendsToAll(1, "a").nothingElse();
     }
 
+    /** Otherwise a faulty replica that ends epoch after epoch would leave only the copies that replicas may miss. */
+    @Test
+    void newEpochsDoNotDelayTheRetransmission() {
+        client.invokes(1, "a").whatever();
+        for (int epoch = 0; epoch < 3; epoch++) {
+            client.waits(30).nothingElse();
+            client.epochBegins().sendsToAll(1, "a").nothingElse();
+        }
+        client.waits(9).nothingElse();
+        client.waits(1).sendsToAll(1, "a").nothingElse();
+    }
+
     @Test
     void progressEndsTheBackOff() {
         client.invokesAll(1, "a", "b").whatever().waits(700).whatever();
