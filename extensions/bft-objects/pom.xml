@@ -32,6 +32,10 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+    </dependency>
     <!-- For ObjectSimulation, which only tests use: they bring it. -->
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -152,7 +152,17 @@ public final class ChangeText {
     private static void clients(ClusterConfig before, ClusterConfig next, List<String> lines) {
         Map<Integer, ClientInfo> was = byId(before);
         Map<Integer, ClientInfo> willBe = byId(next);
-        named(willBe, id -> !was.containsKey(id), "admitted", lines);
+        NumberRanges revoked = before.revokedClients();
+        named(willBe, id -> !was.containsKey(id) && !revoked.contains(id), "admitted", lines);
+        named(
+                willBe,
+                id -> !was.containsKey(id) && revoked.contains(id),
+                "readmitted, with all that the service has kept from before the revocation",
+                lines);
+        NumberRanges known = next.revokedClients().with(willBe.keySet().stream().mapToLong(id -> id));
+        if (!revoked.isEmpty() && !known.containsAll(revoked)) {
+            lines.add("the ids of revoked clients are forgotten, and can be given out again");
+        }
         named(was, id -> !willBe.containsKey(id), "revoked", lines);
         named(
                 willBe,

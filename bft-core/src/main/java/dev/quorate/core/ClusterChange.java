@@ -27,6 +27,7 @@ public final class ClusterChange {
     private final Map<ReplicaId, ReplicaInfo> replicas = new TreeMap<>();
     private final List<ReplicaInfo> added = new ArrayList<>();
     private final Map<ClientId, ClientInfo> clients = new LinkedHashMap<>();
+    private NumberRanges revoked;
     private Limits limits;
     private boolean fastReads;
     private Administrators administrators;
@@ -43,6 +44,7 @@ public final class ClusterChange {
         this.inForce = inForce;
         inForce.replicas().forEach(replica -> replicas.put(replica.id(), replica));
         inForce.clients().forEach(client -> clients.put(client.id(), client));
+        this.revoked = inForce.revokedClients();
         this.limits = inForce.limits();
         this.fastReads = inForce.fastReads();
         this.administrators = inForce.administrators();
@@ -173,12 +175,26 @@ public final class ClusterChange {
 
     // --- clients
 
-    /** A new client. */
+    /**
+     * A new client. {@link ClusterConfig#nextClientId} gives an unused id.
+     *
+     * @throws IllegalArgumentException if a client has this id, or from level 3 on has had it
+     */
     public ClusterChange addClient(ClientId id, PublicKey key) {
+        require(
+                !revoked.contains(id.value()),
+                id
+                        + " was revoked, and the service may still keep data for it: choose another id, or readmit that client");
         if (clients.putIfAbsent(id, new ClientInfo(id, key)) != null) {
             throw new IllegalArgumentException("there is a " + id + " already");
         }
         return this;
+    }
+
+    /** Gives a revoked client its id again, with a new key, and so all that the service keeps for it. */
+    public ClusterChange readmitClient(ClientId id, PublicKey key) {
+        revoked = revoked.without(id.value());
+        return addClient(id, key);
     }
 
     /** The client's requests are refused from now on. */
@@ -273,12 +289,22 @@ public final class ClusterChange {
                 .administrators(administrators)
                 .epoch(Epoch.planned(inForce.epoch().number() + 1, 0))
                 .versions(versions)
+                .revokedClients(revokedClients())
                 .build();
         requireSuccessor(inForce, next);
         require(!clients.isEmpty(), "at least one client has to stay: only clients can send the next change");
         members.forEach(replica -> requireFreeAddress(replica, next));
         next.usig().ifPresent(named -> members.forEach(replica -> requireUnused(replica, named)));
         return next;
+    }
+
+    private NumberRanges revokedClients() {
+        return versions.has(Versions.Feature.REVOKED_CLIENTS)
+                ? revoked.with(inForce.clients().stream()
+                        .map(ClientInfo::id)
+                        .filter(id -> !clients.containsKey(id))
+                        .mapToLong(ClientId::value))
+                : NumberRanges.NONE;
     }
 
     /**

@@ -33,6 +33,7 @@ import java.util.regex.Pattern;
  * @param administrators who may change the configuration of the running cluster
  * @param epoch how often the configuration has changed, and the state from which the cluster continued
  * @param versions the level of formats and rules, and the version of the service
+ * @param revokedClients the ids of former clients. The service may still keep data for them, so no new client gets one. Needs level 3
  */
 public record ClusterConfig(
         Bytes clusterId,
@@ -45,7 +46,8 @@ public record ClusterConfig(
         Optional<UsigConfig> usig,
         Administrators administrators,
         Epoch epoch,
-        Versions versions) {
+        Versions versions,
+        NumberRanges revokedClients) {
 
     public static final int CLUSTER_ID_BYTES = 16;
     /** More replicas than this make no sense for protocols in which everybody talks to everybody. */
@@ -161,12 +163,40 @@ public record ClusterConfig(
                 signatureScheme,
                 replicas,
                 clients,
-                limits,
+                limits.forNewCluster(Versions.FIRST),
                 fastReads,
                 usig,
                 administrators,
                 epoch,
                 Versions.FIRST);
+    }
+
+    /** A configuration that knows no revoked clients. */
+    public ClusterConfig(
+            Bytes clusterId,
+            Protocol protocol,
+            String signatureScheme,
+            List<ReplicaInfo> replicas,
+            List<ClientInfo> clients,
+            Limits limits,
+            boolean fastReads,
+            Optional<UsigConfig> usig,
+            Administrators administrators,
+            Epoch epoch,
+            Versions versions) {
+        this(
+                clusterId,
+                protocol,
+                signatureScheme,
+                replicas,
+                clients,
+                limits,
+                fastReads,
+                usig,
+                administrators,
+                epoch,
+                versions,
+                NumberRanges.NONE);
     }
 
     public ClusterConfig {
@@ -193,10 +223,26 @@ public record ClusterConfig(
             throw new IllegalArgumentException(
                     "a client's right to back up needs level 2: raise the level first. A program that copies a configuration must keep its versions, as toBuilder() does");
         }
+        requireLevel(versions, limits, revokedClients);
         if (usig.isPresent()) {
             requireFit(usig.get(), protocol, replicas.size());
         }
         requireKeepable(protocol, scheme, replicas.size(), limits);
+    }
+
+    /** Releases that speak only the lower levels must be able to read their configurations. */
+    private static void requireLevel(Versions versions, Limits limits, NumberRanges revokedClients) {
+        for (Limit limit : limits.changed().keySet()) {
+            if (!Limits.existsAt(limit, versions)) {
+                throw new IllegalArgumentException(limit.configName() + " needs level 3: raise the level first");
+            }
+        }
+        if (!revokedClients.isEmpty() && !versions.has(Versions.Feature.REVOKED_CLIENTS)) {
+            throw new IllegalArgumentException("revokedClients needs level 3: raise the level first");
+        }
+        if (revokedClients.end() > Integer.MAX_VALUE + 1L) {
+            throw new IllegalArgumentException("revokedClients has a number that is no client's id");
+        }
     }
 
     /** The longest record that a replica has to keep before it goes on has to fit into its store. */
@@ -339,9 +385,12 @@ public record ClusterConfig(
         return toBuilder().administrators(others).build();
     }
 
-    /** The same cluster at these versions, for use before it first starts. Later, see {@link ClusterChange}. */
+    /**
+     * The same cluster at these versions, for use before it first starts. Later, see {@link ClusterChange}. From level 3 on, calls
+     * get the usual budget unless the limits set another.
+     */
     public ClusterConfig withVersions(Versions others) {
-        return toBuilder().versions(others).build();
+        return toBuilder().versions(others).limits(limits.forNewCluster(others)).build();
     }
 
     /** The same cluster with these trusted counters. */
@@ -393,6 +442,24 @@ public record ClusterConfig(
     }
 
     /**
+     * The id for a new client: above that of every present and every revoked one.
+     *
+     * @throws IllegalArgumentException if the highest possible id is taken
+     */
+    public ClientId nextClientId() {
+        long next = Math.max(
+                revokedClients.end(),
+                clients.stream()
+                        .mapToLong(client -> client.id().value() + 1L)
+                        .max()
+                        .orElse(0));
+        if (next > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("no id above those of all clients is left: name an unused one");
+        }
+        return new ClientId((int) next);
+    }
+
+    /**
      * A digest of everything but the addresses, which may differ from one network to another. Layout and comments of the file do
      * not count. Replicas of one epoch refuse each other if their fingerprints differ.
      */
@@ -435,6 +502,7 @@ public record ClusterConfig(
         private Administrators administrators;
         private Epoch epoch;
         private Versions versions;
+        private NumberRanges revokedClients;
 
         private Builder(ClusterConfig original) {
             clusterId = original.clusterId;
@@ -448,6 +516,7 @@ public record ClusterConfig(
             administrators = original.administrators;
             epoch = original.epoch;
             versions = original.versions;
+            revokedClients = original.revokedClients;
         }
 
         public Builder clusterId(Bytes value) {
@@ -500,6 +569,11 @@ public record ClusterConfig(
             return this;
         }
 
+        public Builder revokedClients(NumberRanges value) {
+            revokedClients = value;
+            return this;
+        }
+
         /** Throws {@link IllegalArgumentException} if the components do not fit together. */
         public ClusterConfig build() {
             return new ClusterConfig(
@@ -513,7 +587,8 @@ public record ClusterConfig(
                     usig,
                     administrators,
                     epoch,
-                    versions);
+                    versions,
+                    revokedClients);
         }
     }
 }

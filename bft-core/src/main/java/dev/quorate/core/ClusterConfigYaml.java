@@ -36,6 +36,8 @@ final class ClusterConfigYaml {
     /** The document, a list, its entries; and some to spare. */
     private static final int MAX_DEPTH = 8;
 
+    private static final String REVOKED = "revokedClients";
+
     private static final List<String> KEYS = List.of(
             "format",
             "clusterId",
@@ -93,7 +95,7 @@ final class ClusterConfigYaml {
         }
         Map<?, ?> root = map(document, "the document");
         versions = versions(root);
-        requireKeys(root, "the document", known(KEYS, "serviceVersion"));
+        requireKeys(root, "the document", topKeys());
         if (integer(root, "format", "the document") != FORMAT) {
             throw error("format has to be " + FORMAT);
         }
@@ -119,7 +121,22 @@ final class ClusterConfigYaml {
                         usig,
                         administrators(root, scheme),
                         epoch(root),
-                        versions));
+                        versions,
+                        revokedClients(root)));
+    }
+
+    private Set<String> topKeys() {
+        Set<String> known = known(KEYS, "serviceVersion");
+        if (versions.has(Versions.Feature.REVOKED_CLIENTS)) {
+            known.add(REVOKED);
+        }
+        return known;
+    }
+
+    private NumberRanges revokedClients(Map<?, ?> root) {
+        return root.containsKey(REVOKED)
+                ? checked(REVOKED, () -> NumberRanges.parse(string(root, REVOKED, "the document")))
+                : NumberRanges.NONE;
     }
 
     private Versions versions(Map<?, ?> root) {
@@ -356,12 +373,20 @@ final class ClusterConfigYaml {
                     .append(client.key().encoded().toHex())
                     .append(client.mayBackUp() ? "\"\n    backup: true\n" : "\"\n");
         }
+        if (!config.revokedClients().isEmpty()) {
+            out.append("\n# Ids that clients once had. No new client gets one of them.\n" + REVOKED + ": \"")
+                    .append(config.revokedClients())
+                    .append("\"\n");
+        }
         out.append(administrators(config.administrators())).append(epoch(config.epoch()));
         out.append("\n"
                         + "# Limits and periods, the same for all members. A line that starts with # shows a"
                         + " default: take the #")
                 .append(" away to change it.\nlimits:\n");
         for (Limit limit : Limit.values()) {
+            if (!Limits.existsAt(limit, config.versions())) {
+                continue;
+            }
             boolean changed = config.limits().changed().containsKey(limit);
             out.append(changed ? "  " : "#  ")
                     .append(limit.configName())

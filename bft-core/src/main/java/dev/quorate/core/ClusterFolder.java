@@ -111,7 +111,7 @@ public record ClusterFolder(Path path) {
 
     /**
      * Sets the versions of a cluster, before it is started for the first time. If the level allows it, client 0 may back
-     * up. {@link #create} alone makes a cluster at {@link Versions#FIRST}.
+     * up, and calls get the usual budget. {@link #create} alone makes a cluster at {@link Versions#FIRST}.
      */
     public void setVersions(Versions versions) throws IOException {
         ClusterConfig config = config();
@@ -119,8 +119,11 @@ public record ClusterFolder(Path path) {
                 .map(client -> new ClientInfo(
                         client.id(), client.key(), client.id().value() == 0 && Founding.hasBackups(versions)))
                 .toList();
-        ClusterConfig next =
-                config.toBuilder().clients(clients).versions(versions).build();
+        ClusterConfig next = config.toBuilder()
+                .clients(clients)
+                .limits(config.limits().forNewCluster(versions))
+                .versions(versions)
+                .build();
         DurableWrite.FOLDER_FILE.replace(configFile(), next.toYaml());
     }
 
@@ -240,6 +243,9 @@ public record ClusterFolder(Path path) {
                 .usig(usigDirectory(id)) // With PBFT, too: the running cluster may go on with MinBFT.
                 .files(files(id));
         more.accept(builder);
+        if (Files.isWritable(path)) {
+            Files.deleteIfExists(haltFile(id));
+        }
         Replica replica = builder.start();
         Files.deleteIfExists(firstStart(id));
         return replica;
@@ -440,6 +446,11 @@ public record ClusterFolder(Path path) {
     /** A marker file that exists until the replica's first start. */
     public Path firstStart(int id) {
         return path.resolve("replica-" + id + ".new");
+    }
+
+    /** Says why a replica has stopped, if its service or its state was the cause. The next start deletes it. */
+    public Path haltFile(int id) {
+        return path.resolve("replica-" + id + ".halted");
     }
 
     /** Where a replica keeps what it must not forget. */

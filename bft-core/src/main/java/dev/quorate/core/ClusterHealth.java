@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class ClusterHealth {
     /** How a cluster is doing. */
     public enum State {
-        /** All replicas are ready, and none has been caught lying. */
+        /** All replicas are ready, none names a {@link Trouble}, and none has been caught lying. */
         HEALTHY,
         /** A quorum is ready, so the cluster serves requests. It tolerates fewer faults than it should. */
         DEGRADED,
@@ -71,7 +71,12 @@ public final class ClusterHealth {
         if (!isAvailable()) {
             return State.UNAVAILABLE;
         }
-        return ready().size() == config.n() && members().noneMatch(this::isFaulty) ? State.HEALTHY : State.DEGRADED;
+        return ready().size() == config.n()
+                        && members().noneMatch(this::isFaulty)
+                        && answers.values().stream()
+                                .allMatch(own -> own.trouble().isEmpty())
+                ? State.HEALTHY
+                : State.DEGRADED;
     }
 
     /** Whether a quorum is ready. */

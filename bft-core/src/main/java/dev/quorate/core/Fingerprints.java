@@ -50,6 +50,9 @@ final class Fingerprints {
                 add("backup", client.id().value());
             }
         });
+        if (!config.revokedClients().isEmpty()) {
+            add("revokedClients", config.revokedClients());
+        }
         add("threshold", config.administrators().threshold());
         config.administrators()
                 .keys()

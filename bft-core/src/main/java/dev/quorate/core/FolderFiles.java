@@ -69,6 +69,18 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         }
     }
 
+    @Override
+    public void halted(String reason) {
+        try {
+            DurableWrite.FOLDER_FILE.replace(folder.haltFile(replica), reason + "\n");
+        } catch (IOException e) {
+            LOG.warn(
+                    "Cannot write {} ({}), so only this log says why the replica has stopped",
+                    folder.haltFile(replica),
+                    e.toString());
+        }
+    }
+
     /** The next key, then the current one. This order misses neither while another process renames the file. */
     static List<Identity> identities(Path file) throws IOException {
         List<Identity> found = new ArrayList<>();

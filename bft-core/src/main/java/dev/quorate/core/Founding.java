@@ -136,7 +136,7 @@ public final class Founding {
                 cards.get(0).signatureScheme(),
                 replicas,
                 clients,
-                limits,
+                limits.forNewCluster(versions),
                 fastReads,
                 usigs,
                 administrators(),

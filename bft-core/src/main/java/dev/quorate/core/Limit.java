@@ -81,7 +81,13 @@ public enum Limit {
             600_000,
             "ms",
             "when a client first asks all replicas; it complains of calls that take half that"),
-    CLIENT_TIMEOUT("clientTimeoutMillis", 10_000, 10, 3_600_000, "ms", "when a client's invocation gives up");
+    CLIENT_TIMEOUT("clientTimeoutMillis", 10_000, 10, 3_600_000, "ms", "when a client's invocation gives up"),
+    MAX_CALL_READS(
+            "maxCallReads", 0, 0, 1 << 30, "entries", "entries of the map that one call may read; 0 for any number"),
+    MAX_CALL_READ_BYTES(
+            "maxCallReadBytes", 0, 0, 1 << 30, "bytes", "keys and values that one call may read; 0 for any size"),
+    MAX_CALL_NODE_BYTES(
+            "maxCallNodeBytes", 0, 0, 1 << 30, "bytes", "nodes of the map that one call may rewrite; 0 for any size");
 
     private final String configName;
     private final int defaultValue;

@@ -30,6 +30,10 @@ public final class Limits {
     /** So many clients may have all that they are allowed at a time. */
     private static final int FULL_CLIENTS = 4;
 
+    /** The budget of a call in a new cluster. Within it, a call fits into a heap of 512 MiB. */
+    private static final Map<Limit, Integer> BUDGET = new EnumMap<>(Map.of(
+            Limit.MAX_CALL_READS, 250_000, Limit.MAX_CALL_READ_BYTES, 32 << 20, Limit.MAX_CALL_NODE_BYTES, 64 << 20));
+
     private static final Limits DEFAULTS = new Limits(new EnumMap<>(Limit.class));
 
     /** What differs from the defaults. */
@@ -63,6 +67,27 @@ public final class Limits {
             copy.put(limit, value);
         }
         return new Limits(copy);
+    }
+
+    /** These limits for a cluster that is founded at these versions: with a budget for calls if the level has one, and else without. */
+    Limits forNewCluster(Versions versions) {
+        Limits limits = this;
+        for (Limit limit : BUDGET.keySet()) {
+            if (!existsAt(limit, versions)) {
+                limits = limits.with(limit, 0);
+            } else if (get(limit) == 0) {
+                limits = limits.with(limit, BUDGET.get(limit));
+            }
+        }
+        return limits;
+    }
+
+    boolean hasBudget() {
+        return BUDGET.keySet().stream().anyMatch(limit -> get(limit) > 0);
+    }
+
+    static boolean existsAt(Limit limit, Versions versions) {
+        return !BUDGET.containsKey(limit) || versions.has(Versions.Feature.CONTAINED_CALLS);
     }
 
     @SuppressWarnings("EnumOrdinal") // Only an index in memory.

@@ -20,6 +20,9 @@ public abstract class MapService implements ReplicatedService {
     /**
      * Executes one operation as a transaction, and returns its result (not null, at most {@code maxResultBytes} long). If this
      * method throws, the map stays as it was. Throw an {@link OperationRefusedException} to tell the client why.
+     *
+     * <p>From level 3 on, an operation is refused and undone if it throws an {@link AssertionError}. So is one that exceeds its
+     * {@linkplain CallRules#hasBudget budget}, if the cluster has one.
      */
     protected abstract byte[] execute(Operation operation, StateMap state) throws Exception;
 
@@ -87,13 +90,13 @@ public abstract class MapService implements ReplicatedService {
     /** Runs {@link #execute(Operation, StateMap)} as a transaction. */
     @Override
     public byte[] execute(Operation operation) throws Exception {
-        return map.transact(operation.sequenceNumber(), state -> execute(operation, state));
+        return map.transact(operation, state -> execute(operation, state));
     }
 
     /** Runs {@link #read(Operation, StateMap)}. */
     @Override
     public ReadResult read(Operation operation) throws Exception {
-        return read(operation, state());
+        return map.read(operation, () -> read(operation, state()));
     }
 
     /** Runs {@link #migrateToVersion(int, StateMap)}. */

@@ -19,6 +19,7 @@ public final class Operation {
 
     private final int index;
     private final int serviceVersion;
+    private final CallRules rules;
 
     /** An operation at the beginning of 1970, for tests of a service. */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes) {
@@ -30,7 +31,7 @@ public final class Operation {
      * @param index its place in that batch
      */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes, AgreedValues agreed, int index) {
-        this(client, sequenceNumber, bytes, Objects.requireNonNull(agreed, "agreed"), index, 0);
+        this(client, sequenceNumber, bytes, Objects.requireNonNull(agreed, "agreed"), index, 0, CallRules.FIRST);
     }
 
     private Operation(
@@ -39,7 +40,9 @@ public final class Operation {
             Bytes bytes,
             AgreedValues agreed,
             int index,
-            int serviceVersion) {
+            int serviceVersion,
+            CallRules rules) {
+        this.rules = rules;
         this.client = client;
         this.sequenceNumber = sequenceNumber;
         this.bytes = bytes;
@@ -55,7 +58,7 @@ public final class Operation {
      * @param executed the last position that the replica has executed
      */
     public static Operation ofFastRead(ClientId client, SequenceNumber executed, Bytes bytes) {
-        return new Operation(client, executed, bytes, null, 0, 0);
+        return new Operation(client, executed, bytes, null, 0, 0, CallRules.FIRST);
     }
 
     private AgreedValues agreed() {
@@ -67,7 +70,20 @@ public final class Operation {
 
     /** The same operation in another version of the service, for tests. The constructors give version 0. */
     public Operation withServiceVersion(int version) {
-        return version == serviceVersion ? this : new Operation(client, sequenceNumber, bytes, agreed, index, version);
+        return version == serviceVersion
+                ? this
+                : new Operation(client, sequenceNumber, bytes, agreed, index, version, rules);
+    }
+
+    /** The same operation under other rules, for tests. The constructors give {@link CallRules#FIRST}. */
+    public Operation withRules(CallRules others) {
+        return new Operation(
+                client, sequenceNumber, bytes, agreed, index, serviceVersion, Objects.requireNonNull(others));
+    }
+
+    /** The level and the limits that are in force at its position. */
+    public CallRules rules() {
+        return rules;
     }
 
     /** The {@linkplain ReplicatedService#newestServiceVersion version} of the service that is in force at its position. */

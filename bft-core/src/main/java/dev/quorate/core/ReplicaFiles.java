@@ -22,4 +22,7 @@ public interface ReplicaFiles {
 
     /** Called when the replica adopts this configuration. The next start should use it, and the key that it lists. */
     default void keep(ClusterConfig inForce) {}
+
+    /** Called on any thread when the replica stops because of its service or its state. Nobody can ask it for the reason afterwards. */
+    default void halted(String reason) {}
 }

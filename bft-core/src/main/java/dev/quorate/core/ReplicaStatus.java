@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param supported the levels and service versions that its code can run
  * @param health its own judgement; {@link ClusterHealth} checks it against the other replicas'
  * @param workingPeers the other replicas that it hears, that vote, and that keep up with it, in the order of their ids
+ * @param trouble what keeps it from serving until somebody acts
  */
 public record ReplicaStatus(
         ReplicaId replica,
@@ -48,7 +49,8 @@ public record ReplicaStatus(
         long epoch,
         SupportedVersions supported,
         ReplicaHealth health,
-        List<ReplicaId> workingPeers) {
+        List<ReplicaId> workingPeers,
+        Optional<Trouble> trouble) {
     public ReplicaStatus {
         if (pendingRequests < 0 || connectedClients < 0 || rejectedMessages < 0 || surplusMessages < 0) {
             throw new IllegalArgumentException("a negative count");
@@ -56,6 +58,52 @@ public record ReplicaStatus(
         connectedReplicas = List.copyOf(connectedReplicas);
         faulty = List.copyOf(faulty);
         workingPeers = List.copyOf(workingPeers);
+    }
+
+    /** The status of a replica that names no trouble. */
+    public ReplicaStatus(
+            ReplicaId replica,
+            View view,
+            ReplicaId primary,
+            SequenceNumber ordered,
+            SequenceNumber executed,
+            SequenceNumber stable,
+            int pendingRequests,
+            List<ReplicaId> connectedReplicas,
+            int connectedClients,
+            long rejectedMessages,
+            long surplusMessages,
+            Optional<SequenceNumber> rejoining,
+            Optional<Durability> durability,
+            List<ReplicaId> faulty,
+            boolean fetchingState,
+            Optional<MapStatistics> map,
+            long epoch,
+            SupportedVersions supported,
+            ReplicaHealth health,
+            List<ReplicaId> workingPeers) {
+        this(
+                replica,
+                view,
+                primary,
+                ordered,
+                executed,
+                stable,
+                pendingRequests,
+                connectedReplicas,
+                connectedClients,
+                rejectedMessages,
+                surplusMessages,
+                rejoining,
+                durability,
+                faulty,
+                fetchingState,
+                map,
+                epoch,
+                supported,
+                health,
+                workingPeers,
+                Optional.empty());
     }
 
     /** The status of a replica in the first epoch that does not judge itself. It is ready unless these values contradict that. */

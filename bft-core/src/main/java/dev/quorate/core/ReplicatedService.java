@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,8 +27,8 @@ public interface ReplicatedService {
     byte[] execute(Operation operation) throws Exception;
 
     /**
-     * The name of the method or command that an operation calls, for the log of a replica that halts or hangs in it. Empty by
-     * default. This runs on any thread, beside that operation: look only at its first bytes, and not at the state.
+     * The name of the method or command that an operation calls, for the log of a replica that halts or hangs in it, or
+     * whose result differs. Empty by default. This runs for each operation, and on any thread: look only at its first bytes, and not at the state.
      */
     default Optional<String> methodOf(Operation operation) {
         return Optional.empty();
@@ -81,7 +82,17 @@ public interface ReplicatedService {
      * administrators have {@linkplain ClusterChange#raiseServiceVersion raised the version}. It must be deterministic. A cluster
      * that begins at a version does not run the migrations up to it.
      *
-     * <p>If it throws, the replica stops, and runs it again at its next start. Clients wait meanwhile.
+     * <p>Clients wait meanwhile. If it throws, the earlier state is {@linkplain #restore restored}, and the version is not raised. Below
+     * level 3 the replica stops instead, and runs it again at its next start.
      */
     default void migrateToVersion(int version) throws Exception {}
+
+    /**
+     * What all replicas must have in common to give the same results in a version of the service: its settings and types, each under a
+     * name for the log. From level 3 on, two replicas do not work together if they have different texts under one name. A name that
+     * only one of them has does not count. None by default. This runs on any thread, so it must not read the state.
+     */
+    default Map<String, String> declarations(int version) {
+        return Map.of();
+    }
 }

@@ -47,6 +47,7 @@ public final class Restore {
     private final Consumer<String> progress;
     private final Map<PublicKey, ClientId> successors = new LinkedHashMap<>();
     private Optional<SequenceNumber> upTo = Optional.empty();
+    private NumberRanges accepted = NumberRanges.NONE;
 
     private Restore(BackupSet backups, SortedMap<String, Bytes> serviceFiles, Consumer<String> progress) {
         this.backups = backups;
@@ -108,6 +109,15 @@ public final class Restore {
         return this;
     }
 
+    /**
+     * Accepts that the service gives other results at these positions than clients may have been told. Otherwise such a restore
+     * throws a {@link ChangedResultsException}, which lists them.
+     */
+    public Restore acceptChanges(NumberRanges positions) {
+        accepted = positions;
+        return this;
+    }
+
     /** The client with this key, which is on a card, takes over the id of an old client, and so what the service keeps for that. */
     public Restore replaceClient(ClientId old, PublicKey successor) {
         if (successors.containsValue(old) || successors.putIfAbsent(successor, old) != null) {
@@ -128,7 +138,7 @@ public final class Restore {
      */
     public Outcome withCards(Founding cards, Path folder, Optional<ClusterFolder> old, ReplicatedService service)
             throws IOException {
-        SequenceNumber last = last();
+        SequenceNumber last = backups.last(upTo);
         RestoredFolder target = new RestoredFolder(folder, old);
         ClusterConfig founded = cards.versions(oldConfig().versions()).config(folder);
         RestoredConfig.requireFit(founded, oldConfig());
@@ -147,7 +157,7 @@ public final class Restore {
      * @throws ConfigException if the folder holds a cluster already, or {@code old} lacks a replica's key
      */
     public Outcome withKeysOf(ClusterFolder old, Path folder, ReplicatedService service) throws IOException {
-        SequenceNumber last = last();
+        SequenceNumber last = backups.last(upTo);
         RestoredFolder target = new RestoredFolder(folder, Optional.of(old));
         ClusterConfig members = old.config();
         if (!members.clusterId().equals(oldConfig().clusterId())) {
@@ -187,33 +197,21 @@ public final class Restore {
                 target.folder(),
                 clusterId,
                 replicas,
-                (before, reached, first) -> new Outcome(configurer.of(before, first), reached, replicas),
+                (before, reached, changes, first) -> {
+                    requireAccepted(changes);
+                    return new Outcome(configurer.of(before, first), reached, replicas);
+                },
                 progress);
         target.complete(outcome.config(), replicas);
         return outcome;
     }
 
-    /** The last position to execute. */
-    private SequenceNumber last() throws InvalidBackupException {
-        SequenceNumber last = upTo.orElse(backups.position());
-        long end = backups.position().value();
-        if (last.value() > end || backups.checkpoint().isAfter(last)) {
-            throw new ConfigException("these backups can be restored up to a position from "
-                    + backups.checkpoint().value() + " to " + end + ", not " + last.value());
-        } else if (upTo.isEmpty() && backups.stable().isAfter(last)) {
-            throw new InvalidBackupException(
-                    "the backups end at position " + end + ", but prove that the cluster reached "
-                            + backups.stable().value()
-                            + ". Add the backups of the other stores, or make them again together with"
-                            + " these files. To give up the rest, restore up to " + end);
+    private void requireAccepted(ChangedResults changes) throws ChangedResultsException {
+        ChangedResults unexpected = upTo.map(
+                        last -> new ChangedResults(changes.calls().headMap(last, true)))
+                .orElse(changes);
+        if (!accepted.containsAll(unexpected.positions())) {
+            throw new ChangedResultsException(unexpected);
         }
-        Optional<SequenceNumber> future = backups.firstInFuture(last, System.currentTimeMillis());
-        if (future.isPresent()) {
-            throw new InvalidBackupException(
-                    "the batch at position " + future.get().value() + " has a time in the future."
-                            + " Check this machine's clock. If it is right, a faulty primary proposed that batch: restore up to "
-                            + (future.get().value() - 1));
-        }
-        return last;
     }
 }

@@ -59,11 +59,23 @@ final class RestoredConfig {
         });
         for (ClientInfo client : founded.clients()) {
             if (all.values().stream().noneMatch(known -> known.key().equals(client.key()))) {
-                ClientId id = new ClientId(all.isEmpty() ? 0 : all.lastKey().value() + 1);
+                ClientId id = new ClientId(Math.max(
+                        old.nextClientId().value(),
+                        all.isEmpty() ? 0 : all.lastKey().value() + 1));
                 all.put(id, new ClientInfo(id, client.key(), client.mayBackUp()));
             }
         }
         return List.copyOf(all.values());
+    }
+
+    /** Founders know no revoked clients, but a later configuration of the old cluster may. */
+    private static NumberRanges revoked(ClusterConfig old, ClusterConfig members, List<ClientInfo> clients) {
+        if (!old.versions().has(Versions.Feature.REVOKED_CLIENTS)) {
+            return NumberRanges.NONE;
+        }
+        return members.revokedClients().containsAll(old.revokedClients()) && clients.equals(members.clients())
+                ? members.revokedClients()
+                : old.revokedClients();
     }
 
     /** @param members names the protocol, the replicas and the administrators */
@@ -86,6 +98,7 @@ final class RestoredConfig {
                     .usig(usigs)
                     .epoch(first)
                     .versions(old.versions())
+                    .revokedClients(revoked(old, members, clients))
                     .build();
         } catch (IllegalArgumentException e) {
             throw new ConfigException("the new members do not fit the old cluster: " + e.getMessage(), e);

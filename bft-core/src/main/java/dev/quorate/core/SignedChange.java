@@ -141,7 +141,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return next;
     }
 
-    private void requireSignatures(ClusterConfig inForce) {
+    void requireSignatures(ClusterConfig inForce) {
         int needed = needed(inForce);
         if (signatures.size() < needed) {
             throw new IllegalArgumentException(

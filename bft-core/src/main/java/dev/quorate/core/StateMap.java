@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The state of a {@link MapService}: a map of bytes, ordered by key, byte by byte and unsigned. It may be larger than the heap.
  *
- * <p>An operation sees its own writes. If it throws, none of them happened. If it exceeds one of the limits here, it is refused,
+ * <p>An operation sees its own writes. If it throws, none of them happened. If it exceeds one of the limits here or its budget, it is refused,
  * and its client gets the reason. No argument may be null. Use the map only during the call that received it, on that thread.
  */
 public interface StateMap {

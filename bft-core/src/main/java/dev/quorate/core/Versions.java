@@ -25,7 +25,15 @@ public record Versions(int level, int service) {
         /** Level 2: the result of a refused change holds no reason, so that releases may word it differently. */
         REFUSALS_WITHOUT_REASON(2),
         /** Level 3: the primary reaches the next checkpoint with one batch, the marker, instead of a null batch for each position. */
-        CHECKPOINTS_ON_DEMAND(3);
+        CHECKPOINTS_ON_DEMAND(3),
+        /** Level 3: a call may have a budget. One that exceeds it or fails an assertion is undone, and so is a failed migration. */
+        CONTAINED_CALLS(3),
+        /** Level 3: replicas compare their services' declarations and results. */
+        CROSS_CHECKS(3),
+        /** Level 3: a replica recognises a fast read that is sent again, so a client can wait for a slow one. */
+        REPEATED_READS(3),
+        /** Level 3: the configuration lists the ids of revoked clients. */
+        REVOKED_CLIENTS(3);
 
         private final int level;
 

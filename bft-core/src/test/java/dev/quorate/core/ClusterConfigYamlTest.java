@@ -51,10 +51,13 @@ class ClusterConfigYamlTest {
         Limits limits = Limits.defaults();
         for (Limit limit : Limit.values()) {
             // The window has to be a multiple of the checkpoint interval.
-            int value = limit.defaultValue() == limit.max() ? limit.min() : limit.defaultValue() * 2;
+            int value = limit.defaultValue() == limit.max() ? limit.min() : Math.max(1, limit.defaultValue() * 2);
             limits = limits.with(limit, value);
         }
-        ClusterConfig config = TestCluster.of(Protocol.PBFT, 3, 0, limits).config();
+        ClusterConfig config = TestCluster.of(Protocol.PBFT, 3, 0, Limits.defaults())
+                .config()
+                .withVersions(Versions.newest())
+                .withLimits(limits);
 
         assertThat(config.limits().changed()).hasSize(Limit.values().length);
         assertThat(parse(config.toYaml())).isEqualTo(config);

@@ -1,8 +1,8 @@
 package dev.quorate.simulator;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig.ClientInfo;
-import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
@@ -73,6 +73,7 @@ public final class Simulation {
     private OptionalInt replicas = OptionalInt.empty();
     private boolean manyChanges;
     private boolean mild;
+    private boolean atNewestLevel;
     private boolean onMap;
     private boolean watches;
     private boolean slowdowns;
@@ -274,6 +275,20 @@ public final class Simulation {
         for (long seed = 0; seed < seeds; seed++) {
             run(seed).requireHolds();
         }
+        remarks()
+                .forEach(remark ->
+                        System.getLogger(Simulation.class.getName()).log(System.Logger.Level.WARNING, remark));
+    }
+
+    /** What the runs so far have left untested, such as methods that never succeeded. {@link #requireHolds(int)} logs it. */
+    public List<String> remarks() {
+        return words.remarks();
+    }
+
+    /** Every run begins at the level of a new cluster. By default, half of them begin at an earlier one. */
+    public Simulation atNewestLevel() {
+        atNewestLevel = true;
+        return this;
     }
 
     private World world(Seed seed, RunPlan plan, Keyring keyring) {
@@ -297,7 +312,9 @@ public final class Simulation {
             admitted.add(new ClientInfo(last.id(), last.key(), true));
         }
         Members members = new Members(
-                all.config().toBuilder().clients(admitted).versions(versions).build(), all.replicas(), all.clients());
+                all.config().toBuilder().clients(admitted).build().withVersions(versions),
+                all.replicas(),
+                all.clients());
         return new World(
                 seed,
                 members,
@@ -321,7 +338,7 @@ public final class Simulation {
      */
     private Versions firstVersions(Seed seed) {
         Versions newest = isCommand ? Versions.newest() : Versions.newest(services.get());
-        if (newest.service() > 0) {
+        if (newest.service() > 0 || atNewestLevel) {
             return newest;
         } else if (mild) {
             return Versions.FIRST;
@@ -349,7 +366,7 @@ public final class Simulation {
         if (keys.isPresent() && seesAllWrites) {
             checkers.add(new LinearizabilityChecker<>(new ServiceModel(
                     faultless,
-                    plan.limits().get(Limit.MAX_RESULT_BYTES),
+                    CallRules.of(world.members().config()),
                     keys.get(),
                     world.members().config().versions().service())));
         }

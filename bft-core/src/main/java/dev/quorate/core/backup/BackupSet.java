@@ -170,6 +170,30 @@ public final class BackupSet {
                 .findFirst();
     }
 
+    /** The last position to execute: the given one, or else the last one of the tail. */
+    public SequenceNumber last(Optional<SequenceNumber> upTo) throws InvalidBackupException {
+        SequenceNumber last = upTo.orElse(position());
+        long end = position().value();
+        if (last.value() > end || checkpoint().isAfter(last)) {
+            throw new ConfigException("these backups can be restored up to a position from "
+                    + checkpoint().value() + " to " + end + ", not " + last.value());
+        } else if (upTo.isEmpty() && stable().isAfter(last)) {
+            throw new InvalidBackupException(
+                    "the backups end at position " + end + ", but prove that the cluster reached "
+                            + stable().value()
+                            + ". Add the backups of the other stores, or make them again together with"
+                            + " these files. To give up the rest, restore up to " + end);
+        }
+        Optional<SequenceNumber> future = firstInFuture(last, System.currentTimeMillis());
+        if (future.isPresent()) {
+            throw new InvalidBackupException(
+                    "the batch at position " + future.get().value() + " has a time in the future."
+                            + " Check this machine's clock. If it is right, a faulty primary proposed that batch: restore up to "
+                            + (future.get().value() - 1));
+        }
+        return last;
+    }
+
     Tail tail() {
         return tail;
     }

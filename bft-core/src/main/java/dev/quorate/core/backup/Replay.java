@@ -1,46 +1,63 @@
 package dev.quorate.core.backup;
 
+import dev.quorate.core.ChangedResults;
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.NamedCall;
+import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Trouble;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.runtime.OfflineParts;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/** Executes a tail on a service, with the code that replicas use, and takes the state with which a new cluster begins. */
+/** Executes a tail on a service, with the code that replicas use, and takes the state with which an epoch begins. */
 final class Replay {
     /**
-     * The state for a new cluster.
+     * Where the replay has come to rest.
      *
      * @param last the last position that has data of the old cluster
      * @param at the checkpoint up to which null batches follow
      * @param config the old cluster's configuration after that checkpoint
      */
-    record Outcome(SequenceNumber last, SequenceNumber at, StateImage image, ClusterConfig config) {}
+    record Outcome(SequenceNumber last, SequenceNumber at, ClusterConfig config, ChangedResults changes) {}
 
     private final ClusterConfig config;
     private final Tail tail;
     private final ReplicaParts parts;
     private final ServiceRunner service;
+
+    /** What replicas have answered, for the positions that are still to be executed. */
+    private NavigableMap<SequenceNumber, Set<Digest>> recorded;
+
+    private final NavigableMap<SequenceNumber, List<NamedCall>> changed = new TreeMap<>();
 
     /** That of the state at the last checkpoint. */
     private Bookkeeping.Head head = new Bookkeeping.Head(0, Optional.empty(), new TreeMap<>(), Bytes.EMPTY);
@@ -51,8 +68,17 @@ final class Replay {
         this.config = config;
         this.tail = tail;
         this.parts = OfflineParts.execution(config);
-        this.service =
-                new ServiceRunner(service, config.limits(), config.versions().service());
+        this.service = new ServiceRunner(service, config);
+    }
+
+    /** See {@link Execution#refuse}. */
+    void refuse(BiPredicate<ClientId, SequenceNumber> requests) {
+        parts.execution.refuse(requests);
+    }
+
+    /** See {@link ServiceRunner#runningCall}. */
+    Optional<NamedCall> runningCall() {
+        return service.runningCall();
     }
 
     /** Gives the service the state from which the tail goes on. */
@@ -73,6 +99,7 @@ final class Replay {
      */
     Outcome run(SequenceNumber last, Consumer<String> progress) throws IOException {
         Execution execution = parts.execution;
+        recorded = tail.resultsAfter(execution.executed());
         while (!execution.hasEnded() && last.isAfter(execution.executed())) {
             SequenceNumber at = execution.executed().next();
             progress.accept("executing position " + at.value() + " of " + last.value());
@@ -93,7 +120,8 @@ final class Replay {
                 .map(end -> config.followedBy(
                         end.configuration(), at, config.epoch().state()))
                 .orElse(config);
-        return new Outcome(reached, at, snapshot(at, withTimeOnly()), after);
+        recorded.keySet().forEach(givenUp -> changed.put(givenUp, List.of()));
+        return new Outcome(reached, at, after, new ChangedResults(changed));
     }
 
     /** An epoch can begin only after position 0. */
@@ -102,11 +130,22 @@ final class Replay {
         return at.isAfter(SequenceNumber.ZERO) && parts.window.isCheckpoint(at) && !parts.epochEnd.needsMoreThan(at);
     }
 
-    /** Sessions, kept results, rejoins, the epoch's end and MinBFT's starts all name members of the old cluster. */
-    private Bookkeeping withTimeOnly() {
-        return Bookkeeping.of(
-                new Bookkeeping.Head(head.timeMillis(), Optional.empty(), new TreeMap<>(), Bytes.EMPTY),
-                new SessionTable(config.limits()));
+    /** After {@link #run}: the state with which this epoch ends at a later checkpoint, as if only null batches had led there. */
+    StateImage stateEndingWith(Bookkeeping.End end) throws IOException {
+        return snapshot(
+                end.at(),
+                Bookkeeping.of(
+                        new Bookkeeping.Head(head.timeMillis(), Optional.of(end), head.rejoins(), head.protocol()),
+                        parts.sessions));
+    }
+
+    /** After {@link #run}: the state for a new cluster. Sessions, kept results, rejoins, the epoch's end and MinBFT's starts all name members of the old one. */
+    StateImage stateForNewCluster() throws IOException {
+        return snapshot(
+                parts.execution.executed(),
+                Bookkeeping.of(
+                        new Bookkeeping.Head(head.timeMillis(), Optional.empty(), new TreeMap<>(), Bytes.EMPTY),
+                        new SessionTable(config.limits())));
     }
 
     /** @param wasOrdered whether the old cluster has ordered this batch, so that its certificates apply */
@@ -117,10 +156,18 @@ final class Replay {
         }
         parts.execution.advance(next -> Optional.of(batch).filter(same -> next.equals(at)));
         List<Bookkeeping> atCheckpoint = new ArrayList<>();
-        Consumer<Event> complete = event -> complete(event).ifPresent(atCheckpoint::add);
         for (Effect effect : parts.effects.take()) {
             if (effect instanceof Effect.Execute execute) {
-                complete.accept(service.call(execute, complete));
+                List<Digest> digests = new ArrayList<>(List.of(ReplayCheck.NONE));
+                call(execute, event -> {
+                    Event.Executed executed = requireExecuted(event);
+                    executed.results()
+                            .forEach(
+                                    result -> digests.add(ReplayCheck.extend(digests.get(digests.size() - 1), result)));
+                    parts.execution.complete(executed, View.ZERO).ifPresent(atCheckpoint::add);
+                    parts.effects.take(); // Nobody gets the replies.
+                });
+                compare(execute.sequenceNumber(), digests, batch);
             }
         }
         SequenceNumber checkpoint = parts.execution.executed(); // After a marker, this lies beyond its position.
@@ -133,13 +180,37 @@ final class Replay {
         }
     }
 
-    private Optional<Bookkeeping> complete(Event event) {
-        if (!(event instanceof Event.Executed executed)) {
-            throw new UncheckedIOException(new IOException("the map that was just written is damaged: check the disk"));
+    private void call(Effect.Execute batch, Consumer<Event> results) throws IOException {
+        try {
+            results.accept(service.call(batch, results));
+        } catch (VirtualMachineError | AssertionError | LinkageError e) {
+            throw new IOException(
+                    "the service threw " + e.getClass().getName() + " in "
+                            + runningCall().map(NamedCall::toString).orElse("its migration")
+                            + ": correct the service, or leave out that call. " + Trouble.ADVICE,
+                    e);
         }
-        Optional<Bookkeeping> bookkeeping = parts.execution.complete(executed, View.ZERO);
-        parts.effects.take(); // Nobody gets the replies.
-        return bookkeeping;
+    }
+
+    private static Event.Executed requireExecuted(Event event) {
+        if (event instanceof Event.Executed executed) {
+            return executed;
+        }
+        throw new UncheckedIOException(new IOException("the map that was just written is damaged: check the disk"));
+    }
+
+    /** @param digests of the batch's results so far, after each of them: replicas record large results in portions */
+    private void compare(SequenceNumber at, List<Digest> digests, Batch batch) {
+        Set<Digest> before = recorded.remove(at);
+        if (before != null && !new TreeSet<>(digests).containsAll(before)) {
+            changed.put(
+                    at,
+                    batch.requests().stream()
+                            .filter(Request::isForService)
+                            .map(request ->
+                                    service.named(new Operation(request.client(), at, request.operation()), false))
+                            .toList());
+        }
     }
 
     private static void requireCertified(StableCertificate certificate, StateImage image) throws IOException {

@@ -1,5 +1,6 @@
 package dev.quorate.core.backup;
 
+import dev.quorate.core.ChangedResults;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
@@ -38,9 +39,10 @@ public final class Seeding {
          *
          * @param old the old cluster's last configuration
          * @param last the last position with data of the old cluster
+         * @param changes what the replay has changed or given up
          * @param first the epoch with which the new cluster begins
          */
-        T found(ClusterConfig old, SequenceNumber last, Epoch first) throws IOException;
+        T found(ClusterConfig old, SequenceNumber last, ChangedResults changes, Epoch first) throws IOException;
     }
 
     private Seeding() {}
@@ -67,19 +69,18 @@ public final class Seeding {
                 StoreOwner owner = new StoreOwner(clusterId, new ReplicaId(number));
                 seeded.add(open.add(new SeededStore(folder.storeDirectory(number), owner)));
             }
-            Replay.Outcome outcome = replay(backups, last, service, seeded.get(0), progress);
+            Replay replay = new Replay(backups.config(), backups.tail(), service);
+            install(backups, replay, service, seeded.get(0), progress);
+            Replay.Outcome outcome = replay.run(last, progress);
+            StateImage image = replay.stateForNewCluster();
             for (SeededStore other : seeded.subList(1, seeded.size())) {
-                other.loadMap(outcome.at(), outcome.image(), id -> node(service, id), progress);
+                other.loadMap(outcome.at(), image, id -> node(service, id), progress);
             }
             for (SeededStore store : seeded) {
-                store.keep(outcome.at(), outcome.image());
+                store.keep(outcome.at(), image);
             }
-            Epoch first = new Epoch(
-                    outcome.config().epoch().number() + 1,
-                    0,
-                    outcome.at(),
-                    outcome.image().root(outcome.at()));
-            T founded = founder.found(outcome.config(), outcome.last(), first);
+            Epoch first = new Epoch(outcome.config().epoch().number() + 1, 0, outcome.at(), image.root(outcome.at()));
+            T founded = founder.found(outcome.config(), outcome.last(), outcome.changes(), first);
             for (SeededStore store : seeded) {
                 store.publish(List.of());
             }
@@ -89,14 +90,10 @@ public final class Seeding {
         }
     }
 
-    private static Replay.Outcome replay(
-            BackupSet backups,
-            SequenceNumber last,
-            ReplicatedService service,
-            SeededStore store,
-            Consumer<String> progress)
+    /** Gives the replay the state of the backups. Its map goes into {@code store}. */
+    static void install(
+            BackupSet backups, Replay replay, ReplicatedService service, SeededStore store, Consumer<String> progress)
             throws IOException {
-        Replay replay = new Replay(backups.config(), backups.tail(), service);
         SequenceNumber at = backups.checkpoint();
         List<StateImage> state = new ArrayList<>();
         backups.base().readState((image, nodes) -> {
@@ -109,10 +106,9 @@ public final class Seeding {
         if (!state.isEmpty()) {
             replay.install(at, state.remove(0));
         }
-        return replay.run(last, progress);
     }
 
-    private static Bytes node(ReplicatedService service, NodeId id) throws IOException {
+    static Bytes node(ReplicatedService service, NodeId id) throws IOException {
         return ((MapService) service)
                 .serviceMap()
                 .store()

@@ -4,7 +4,6 @@ import dev.quorate.core.Backup;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
-import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapStore;
@@ -159,15 +158,7 @@ public final class StoreBackup {
         Tail tail = new Tail(config, usig);
         for (Source source : sources) {
             progress.accept("verifying the log of " + source.directory());
-            for (Bytes frame : source.replica().frames()) {
-                Optional<RejectionReason> rejected = tail.concerns(frame) ? tail.add(frame) : Optional.empty();
-                if (rejected.isPresent()) {
-                    throw new StoreException(
-                            StoreException.Reason.FOREIGN,
-                            source.directory() + " has a record that is not valid in this cluster (" + rejected.get()
-                                    + "): use the cluster.yaml with which its replica ran");
-                }
-            }
+            tail.addLog(source.replica(), source.directory());
         }
         return tail;
     }

@@ -1,6 +1,7 @@
 package dev.quorate.core.backup;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
@@ -15,10 +16,14 @@ import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.runtime.OfflineParts;
+import dev.quorate.core.runtime.StoredReplica;
 import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.execution.ReplayCheck;
+import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.MessageValidator;
@@ -34,6 +39,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,11 +49,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
- * What frames from the logs of one epoch prove: stable checkpoints, and a batch for each position. It chooses the batch as a view
- * change does, so a committed one wins wherever its frames are present. docs/guides/restoring.md has the argument. The result does
- * not depend on the order of the frames. Not thread-safe.
+ * What frames from the logs of one epoch prove: stable checkpoints, a batch for each position, and the results that replicas gave. It chooses the batch as a view
+ * change does, so a committed one wins wherever its frames are present. docs/guides/restoring.md has the argument. Apart from a
+ * record that voids its replica's earlier results, the order of the frames does not matter. Not thread-safe.
  */
 final class Tail {
     /**
@@ -74,7 +81,8 @@ final class Tail {
             MessageType.PREPARE,
             MessageType.MIN_PREPARE,
             MessageType.MIN_COMMIT,
-            MessageType.MIN_BEGIN);
+            MessageType.MIN_BEGIN,
+            MessageType.RESULTS);
 
     private final ClusterConfig config;
     private final Path usig;
@@ -85,6 +93,9 @@ final class Tail {
 
     private final Map<Choice, Map<ReplicaId, Bytes>> votes = new HashMap<>();
     private final Map<View, Verified<MinBegin>> beginnings = new TreeMap<>();
+
+    /** The frames of each replica's RESULTS. */
+    private final Map<ReplicaId, Map<Results, Bytes>> results = new TreeMap<>();
 
     /** Null before the first frame: a backup without a tail needs no USIG. */
     private MessageValidator validator;
@@ -123,6 +134,19 @@ final class Tail {
         return Optional.empty();
     }
 
+    /** Takes what concerns it of a store's log. */
+    void addLog(StoredReplica replica, Path directory) throws IOException {
+        for (Bytes frame : replica.frames()) {
+            Optional<RejectionReason> rejected = concerns(frame) ? add(frame) : Optional.empty();
+            if (rejected.isPresent()) {
+                throw new StoreException(
+                        StoreException.Reason.FOREIGN,
+                        directory + " has a record that is not valid in this cluster (" + rejected.get()
+                                + "): use the cluster.yaml with which its replica ran");
+            }
+        }
+    }
+
     /** Takes a certificate that is known to be valid. */
     void add(StableCertificate certificate) {
         certificates.putIfAbsent(certificate.sequenceNumber(), certificate);
@@ -143,7 +167,15 @@ final class Tail {
             vote(choice(commit.prepare()), commit.replica(), frame);
         } else if (message instanceof MinBegin begin) {
             beginnings.put(begin.beginning().view(), verified.as(MinBegin.class));
+        } else if (message instanceof Results voiding && voiding.digest().equals(ReplayCheck.NONE)) {
+            results.remove(voiding.replica());
+        } else if (message instanceof Results given) {
+            resultsOf(given.replica()).put(given, frame);
         }
+    }
+
+    private Map<Results, Bytes> resultsOf(ReplicaId replica) {
+        return results.computeIfAbsent(replica, key -> new LinkedHashMap<>());
     }
 
     private static Choice choice(MinPrepare prepare) {
@@ -170,6 +202,7 @@ final class Tail {
         other.votes.forEach((choice, all) -> all.forEach((voter, frame) -> vote(choice, voter, frame)));
         markers.addAll(other.markers);
         beginnings.putAll(other.beginnings);
+        other.results.forEach((replica, all) -> resultsOf(replica).putAll(all));
     }
 
     // --- what is proven
@@ -177,6 +210,33 @@ final class Tail {
     /** The stable checkpoints, including the one with which the epoch began. */
     NavigableMap<SequenceNumber, StableCertificate> certificates() {
         return Collections.unmodifiableNavigableMap(certificates);
+    }
+
+    /** The digests of the results that replicas have given after {@code low}, by position. None can lie more than a window beyond the batches. */
+    NavigableMap<SequenceNumber, Set<Digest>> resultsAfter(SequenceNumber low) {
+        SequenceNumber reached = Collections.max(List.of(end(low), certificates.lastKey()));
+        NavigableMap<SequenceNumber, Set<Digest>> all = new TreeMap<>();
+        results.values()
+                .forEach(ofOne -> ofOne.keySet()
+                        .forEach(given -> all.computeIfAbsent(given.sequenceNumber(), at -> new TreeSet<>())
+                                .add(given.digest())));
+        return all.subMap(low, false, reached.plus(config.limits().get(Limit.WINDOW)), true);
+    }
+
+    /** Whether the frames of another tail would change nothing that this one proves after {@code low}. */
+    boolean covers(Tail other, SequenceNumber low) {
+        Tail both = new Tail(config, usig);
+        both.addAll(this);
+        both.addAll(other);
+        return both.digestsAfter(low).equals(digestsAfter(low))
+                && both.resultsAfter(low).equals(resultsAfter(low))
+                && both.certificates.lastKey().equals(certificates.lastKey());
+    }
+
+    private List<Digest> digestsAfter(SequenceNumber low) {
+        return LongStream.rangeClosed(low.value() + 1, end(low).value())
+                .mapToObj(at -> batch(new SequenceNumber(at)).orElseThrow().digest())
+                .toList();
     }
 
     boolean hasBatches() {
@@ -264,6 +324,12 @@ final class Tail {
                         .ifPresent(begin -> frames.add(begin.frame()));
             });
         }
+        results.values()
+                .forEach(ofOne -> ofOne.forEach((given, frame) -> {
+                    if (given.sequenceNumber().isAfter(low)) {
+                        frames.add(frame);
+                    }
+                }));
         return List.copyOf(frames);
     }
 }

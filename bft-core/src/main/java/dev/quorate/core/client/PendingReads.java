@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
@@ -26,6 +27,8 @@ import java.util.TreeSet;
  * <p>Once {@code n-f} replicas have answered, the others get a {@linkplain CallTimes#hedge short time}, and then the read is ordered.
  * While reads keep failing, ever more of them are ordered at once, and only one at a time tries the fast way. So a faulty replica
  * cannot make them much slower than ordered ones.
+ *
+ * <p>While fewer have answered, the read may be slow or lost. From level 3 on it is then sent again, which makes no replica run it twice.
  */
 final class PendingReads {
     /** While all fail, one read in this many tries the fast way. */
@@ -55,6 +58,9 @@ final class PendingReads {
     private final ClientParts parts;
     private final int most;
     private final int available;
+    /** For how long a read is sent again instead of being ordered. */
+    private final long repeatNanos;
+
     private final CallTimes times;
     /** The replicas to which there is no channel, as the client keeps them. */
     private final Set<ReplicaId> disconnected;
@@ -82,6 +88,9 @@ final class PendingReads {
         this.parts = parts;
         this.most = config.limits().get(Limit.REQUESTS_PER_SESSION);
         this.available = config.n() - config.f();
+        this.repeatNanos = config.versions().has(Versions.Feature.REPEATED_READS)
+                ? config.limits().period(Limit.CLIENT_TIMEOUT).toNanos()
+                : 0;
         this.times = times;
         this.disconnected = disconnected;
     }
@@ -98,6 +107,10 @@ final class PendingReads {
     void start(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         long number = ++lastNumber;
         pending.put(number, new Pending(invocation, invoke, times.now()));
+        send(number, invoke, effects);
+    }
+
+    private void send(long number, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         effects.add(new ClientEffect.SendToAll(
                 sealer.seal(new Read(new RequestId(self, session, number), invoke.operation()))));
         effects.add(new ClientEffect.StartTimer(
@@ -178,9 +191,13 @@ final class PendingReads {
                 .toList();
     }
 
-    /** The read has timed out. Returns it, to be ordered instead. */
+    /** The read has timed out. Returns it if it has to be ordered instead. */
     Optional<Failed> expired(long number, List<ClientEffect> effects) {
         Pending read = pending.get(number);
+        if (read != null && read.replies.size() < available && times.now() - read.sentAt < repeatNanos) {
+            send(number, read.invoke, effects);
+            return Optional.empty();
+        }
         return read == null ? Optional.empty() : Optional.of(fail(number, read, effects));
     }
 

@@ -105,7 +105,7 @@ final class EffectApplier {
         } else if (effect instanceof Effect.StopTimer stop) {
             timers.stop(stop.timer());
         } else if (effect instanceof Effect.Report report) {
-            host.report(report.notice());
+            rounds.onNotice(report.notice());
         } else if (effect instanceof Effect.Certify wanted) {
             driver.usig().certify(wanted, rounds::post);
         } else if (effect instanceof Effect.RenewUsig renewal) {

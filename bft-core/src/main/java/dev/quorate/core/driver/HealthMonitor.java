@@ -1,11 +1,12 @@
 package dev.quorate.core.driver;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.NamedCall;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Trouble;
 import dev.quorate.core.health.HealthJudge;
 import dev.quorate.core.health.HealthJudge.Verdict;
-import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.ProtocolStatus;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,14 @@ public final class HealthMonitor {
         return last.healthAt(last.at() + blockedNanos, service.busyNanos());
     }
 
+    /** The call in which the service has been for longer than the grace period, if there is one. */
+    Optional<Trouble> hang() {
+        Verdict last = verdict;
+        return last != null && service.busyNanos() > last.grace()
+                ? service.runningCall().map(call -> Trouble.in(Trouble.Kind.HANG, call))
+                : Optional.empty();
+    }
+
     /** By their ids in {@code config}. None if the rounds no longer hear them. */
     List<ReplicaId> workingPeers(ClusterConfig config) {
         Verdict last = verdict;
@@ -111,10 +120,10 @@ public final class HealthMonitor {
             return "its thread has not responded for " + TimeUnit.NANOSECONDS.toSeconds(now - last.at())
                     + " s. Check this machine's disk";
         }
-        Optional<String> call = service.runningCall();
+        Optional<NamedCall> call = service.runningCall();
         return "its service has been in one step for " + TimeUnit.NANOSECONDS.toSeconds(service.busyNanos()) + " s"
                 + call.map(name -> ", and is now in " + name).orElse("")
                 + ". Check this machine's disk, and take a thread dump to see what the service waits for"
-                + (call.isPresent() ? ". " + ServiceRunner.ADVICE : "");
+                + (call.isPresent() ? ". " + Trouble.ADVICE : "");
     }
 }

@@ -128,6 +128,11 @@ public final class ReplicaDriver {
         return rounds.recentStatus();
     }
 
+    /** Compares the service with those of the peers. A host calls this about once a second. */
+    public void crossCheck() {
+        rounds.crossCheck();
+    }
+
     public HealthMonitor health() {
         return health;
     }

@@ -1,6 +1,7 @@
 package dev.quorate.core.driver;
 
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
@@ -8,11 +9,13 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +41,7 @@ public final class Rounds {
     private final Host host;
     private final ReplicaLifecycle.Current epoch;
     private final ReplicaProtocol protocol;
+    private final CrossChecks checks;
 
     // The host bounds the messages. Of everything else there is a constant number at a time.
     private final Queue<Work> urgent = new ConcurrentLinkedQueue<>();
@@ -63,6 +67,7 @@ public final class Rounds {
         this.host = driver.host();
         this.epoch = driver.lifecycle().current();
         this.protocol = epoch.core().protocol();
+        this.checks = new CrossChecks(epoch.membership().config(), epoch.core());
         this.lastStatus = protocol.status();
         this.roundNanos = host.nanoTime();
         this.lastStatusNanos = roundNanos;
@@ -78,6 +83,16 @@ public final class Rounds {
     /** Where the frames of a channel go. */
     public Inbox inbox(Inbox.Channel channel) {
         return new Inbox(this, host, channel);
+    }
+
+    /** The frame that has to be the first on each new channel to a peer, if there is one. */
+    public Optional<Bytes> greeting() {
+        return checks.greeting();
+    }
+
+    /** Has a round send a CROSS-CHECK to each peer. */
+    void crossCheck() {
+        post(new Work.Compare());
     }
 
     /** Has a round handle an event, such as the loss of a channel. */
@@ -152,7 +167,16 @@ public final class Rounds {
                 epoch.membership().config().epoch().code(),
                 driver.lifecycle().supportedVersions(),
                 driver.health().health(),
-                driver.health().workingPeers(epoch.membership().config()));
+                driver.health().workingPeers(epoch.membership().config()),
+                checks.trouble().or(driver.health()::hang).or(protocol::trouble));
+    }
+
+    /** The protocol has reported something. */
+    void onNotice(Notice notice) {
+        if (notice instanceof Notice.CheckpointsStall stall) {
+            checks.onStall(stall);
+        }
+        host.report(notice);
     }
 
     // --- a round
@@ -207,6 +231,8 @@ public final class Rounds {
             }
             whenApplied.add(happened.done());
             handle(happened.event());
+        } else if (work instanceof Work.Compare) {
+            checks.send(network, protocol.status().stable());
         } else if (work instanceof Work.Query query) {
             updateStatus();
             query.answer().complete(lastStatus);
@@ -219,10 +245,12 @@ public final class Rounds {
             ReplicaCore core = epoch.core();
             Inspection inspection = new Inspection(core.id(), inspect.nonce(), recentStatus(), inspect.figures());
             source.answer(core.sealer().seal(inspection).frame());
-        } else {
-            if (source.peer() instanceof Peer.OfReplica peer) {
-                driver.health().judge().heard(peer.id(), message.message(), roundNanos);
-            }
+        } else if (message.message() instanceof CrossCheck check) {
+            checks.onReceived(check, protocol.status().stable());
+        } else if (!(source.peer() instanceof Peer.OfReplica peer)) {
+            handle(new Event.Received(message));
+        } else if (checks.listensTo(peer.id())) {
+            driver.health().judge().heard(peer.id(), message.message(), roundNanos);
             handle(new Event.Received(message));
         }
         source.handled(message);

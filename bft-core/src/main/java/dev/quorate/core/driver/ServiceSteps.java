@@ -1,5 +1,6 @@
 package dev.quorate.core.driver;
 
+import dev.quorate.core.NamedCall;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.service.ServiceRunner;
@@ -61,6 +62,11 @@ public class ServiceSteps {
             addCall(ended -> afterSnapshot(() -> takeSnapshot(snapshot, done, ended)));
         } else if (effect instanceof Effect.InstallState install) {
             addCall(ended -> afterSnapshot(() -> install(install, thenEnd(done, ended))));
+        } else if (effect instanceof Effect.Execute batch && batch.migration().isPresent()) {
+            addCall(ended -> afterSnapshot(() -> {
+                callBeganNanos = OptionalLong.empty();
+                call(effect, done, ended);
+            }));
         } else {
             addCall(ended -> call(effect, done, ended));
         }
@@ -78,7 +84,7 @@ public class ServiceSteps {
     }
 
     /** See {@link ServiceRunner#runningCall}. */
-    Optional<String> runningCall() {
+    public Optional<NamedCall> runningCall() {
         return service.runningCall();
     }
 
@@ -116,9 +122,6 @@ public class ServiceSteps {
     }
 
     private void call(Effect.ForService effect, Consumer<Event> done, Runnable ended) {
-        if (effect instanceof Effect.Execute batch && batch.migration().isPresent()) {
-            callBeganNanos = OptionalLong.empty();
-        }
         host.run(Job.CALL, () -> {
             Event answer = service.call(effect, done);
             return () -> thenEnd(done, ended).accept(answer);

@@ -18,6 +18,9 @@ sealed interface Work {
      */
     record Happened(Event event, Runnable done) implements Work {}
 
+    /** It is time to compare the service with those of the peers. */
+    record Compare() implements Work {}
+
     /** Somebody asks where the replica stands. */
     record Query(CompletableFuture<ProtocolStatus> answer) implements Work {}
 }

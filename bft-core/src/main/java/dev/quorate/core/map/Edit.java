@@ -8,7 +8,7 @@ import java.util.Optional;
  * One put or delete: copies the path to its leaf, and splits or merges the nodes on it as in any B+ tree.
  *
  * <p>These rules and numbers decide the digest of every state, so they must never change. Only sizes decide where a node is split,
- * so clients cannot make a tree deep or a node large by their choice of keys.
+ * so clients cannot make a tree deep by their choice of keys. Long keys make an inner node as large as 66 KiB.
  */
 final class Edit {
     /** A longer value gets a node of its own, so that changing its neighbors does not copy or hash it. */
@@ -21,6 +21,7 @@ final class Edit {
 
     private final NodeSource source;
     private final SequenceNumber at;
+    private final Budget budget;
     private final Bytes key;
 
     /** Empty for a delete. */
@@ -30,8 +31,10 @@ final class Edit {
     private int addedEntries;
     private long addedBytes;
     private long changedBytes;
+    private long copiedBytes;
 
-    Edit(NodeSource source, SequenceNumber at, Bytes key, Optional<Bytes> value) {
+    Edit(NodeSource source, SequenceNumber at, Bytes key, Optional<Bytes> value, Budget budget) {
+        this.budget = budget;
         this.source = source;
         this.at = at;
         this.key = key;
@@ -60,18 +63,21 @@ final class Edit {
         Node edited = edit(root == null ? Node.empty(Node.LEAF) : open(root));
         if (!hasChanged) {
             return root;
-        } else if (edited.count() == 0) {
+        }
+        budget.onCopied(copiedBytes);
+        if (edited.count() == 0) {
             return null;
         }
         Node top = parentOf(edited);
         if (top.count() > 1) {
-            return new Link(top, at);
+            return new Link(top, at, budget);
         }
         return edited.level() > Node.LEAF && edited.count() == 1 ? edited.child(0) : top.child(0);
     }
 
     private Node open(Link link) {
         changedBytes += link.isStored() ? link.length() : 0;
+        copiedBytes += link.isMadeBy(budget) ? 0 : link.length();
         return link.follow(source);
     }
 
@@ -111,13 +117,13 @@ final class Edit {
         }
         return value.get().length() <= MAX_INLINE_BYTES
                 ? Node.of(Node.LEAF, key, value.get())
-                : Node.of(Node.LEAF, key, new Link(Node.of(Node.VALUE, key, value.get()), at));
+                : Node.of(Node.LEAF, key, new Link(Node.of(Node.VALUE, key, value.get()), at, budget));
     }
 
     /** The entries that stand for {@code node} in its parent: one, or more if it has to be split. */
     private Node parentOf(Node node) {
         if (!isTooLarge(node)) {
-            return Node.of(node.level() + 1, node.key(0), new Link(node, at));
+            return Node.of(node.level() + 1, node.key(0), new Link(node, at, budget));
         }
         int middle = middle(node);
         return parentOf(node.slice(0, middle)).append(parentOf(node.slice(middle, node.count())));

@@ -12,6 +12,9 @@ final class Link {
     /** Null if the link was read from a stored node. */
     private final SequenceNumber changedAt;
 
+    /** Stands for the call that made the node; null if the link was read from a stored node. */
+    private final Budget author;
+
     /** Null once it is stored. */
     private volatile Node unwritten;
 
@@ -20,10 +23,12 @@ final class Link {
 
     Link(NodeId stored) {
         changedAt = null;
+        author = null;
         id = stored;
     }
 
-    Link(Node node, SequenceNumber changedAt) {
+    Link(Node node, SequenceNumber changedAt, Budget author) {
+        this.author = author;
         this.changedAt = changedAt;
         unwritten = node;
     }
@@ -37,6 +42,10 @@ final class Link {
     int length() {
         Node node = unwritten;
         return node != null ? node.length() : id.length();
+    }
+
+    boolean isMadeBy(Budget call) {
+        return call.equals(author);
     }
 
     boolean isStored() {

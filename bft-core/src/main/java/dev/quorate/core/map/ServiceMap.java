@@ -1,21 +1,28 @@
 package dev.quorate.core.map;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
+import dev.quorate.core.MapChanges.Change;
+import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ReadResult;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.Versions;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 
 /** The present state of a {@link dev.quorate.core.MapService}: its tree, and its fields if it has any. For the service's thread. */
@@ -78,6 +85,11 @@ public final class ServiceMap {
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
     private long handedOverBytes;
 
+    /** The budget of the call that is running; null between calls. Other threads may see either. */
+    private Budget running;
+
+    private List<Change> lastWrites = List.of();
+
     /** That of the last batch. */
     private SequenceNumber position = SequenceNumber.ZERO;
 
@@ -94,13 +106,20 @@ public final class ServiceMap {
         this.restorer = restorer;
     }
 
-    /** Runs an operation, and keeps its writes only if it returns a result. */
-    public byte[] transact(SequenceNumber at, Body body) throws Exception {
-        Transaction transaction = Transaction.writing(tree, at);
+    /** Runs an operation, and keeps its writes only if it returns a result that its client can get. */
+    public byte[] transact(Operation operation, Body body) throws Exception {
+        CallRules rules = operation.rules();
+        Budget budget = new Budget(rules.limits());
+        Transaction transaction = Transaction.writing(tree, operation.sequenceNumber(), budget);
         try {
-            byte[] result = Objects.requireNonNull(body.run(transaction), "the service returned null");
+            byte[] result = Objects.requireNonNull(
+                    contain(rules, budget, () -> body.run(transaction)), "the service returned null");
+            if (!transaction.changes().isEmpty()) {
+                requireFit(result, rules);
+            }
             tree = transaction.end();
-            history.add(at, transaction.changes());
+            history.add(operation.sequenceNumber(), transaction.changes());
+            lastWrites = transaction.changes();
             return result;
         } catch (Transaction.LimitException e) {
             throw new OperationRefusedException(e.getMessage());
@@ -109,12 +128,63 @@ public final class ServiceMap {
         }
     }
 
-    /** Runs a migration after the last batch. Its writes stay even if it throws. Watches see a gap, if there are any writes. */
+    /** If calls have a budget, refuses one that would change the state although its client cannot get the result. */
+    public static void requireFit(byte[] result, CallRules rules) throws OperationRefusedException {
+        if (result.length > rules.maxResultBytes() && rules.hasBudget()) {
+            throw new OperationRefusedException("The call's result exceeds " + rules.maxResultBytes()
+                    + " bytes, so the call has changed nothing. Return less, or raise maxResultBytes");
+        }
+    }
+
+    /** Runs a fast read, with the budget of an operation. */
+    public ReadResult read(Operation operation, Callable<ReadResult> body) throws Exception {
+        try {
+            return contain(operation.rules(), new Budget(operation.rules().limits()), body);
+        } catch (Transaction.LimitException e) {
+            throw new OperationRefusedException(e.getMessage());
+        }
+    }
+
+    /** An exceeded budget ends the call, whatever the service has made of the exception. Other errors differ between machines. */
+    private <T> T contain(CallRules rules, Budget budget, Callable<T> body) throws Exception {
+        running = budget;
+        try {
+            T result = body.call();
+            budget.requireKept();
+            return result;
+        } catch (AssertionError e) {
+            if (e instanceof UncontainedError || !rules.has(Versions.Feature.CONTAINED_CALLS)) {
+                throw e;
+            }
+            budget.requireKept();
+            throw new FailedAssertionException(e);
+        } catch (Exception e) {
+            budget.requireKept();
+            throw e;
+        } finally {
+            running = null;
+        }
+    }
+
+    /** What operations have written last; empty at the second call. */
+    public List<Change> takeLastWrites() {
+        List<Change> writes = lastWrites;
+        lastWrites = List.of();
+        return writes;
+    }
+
+    /** Runs a migration after the last batch. If it throws, the map stays as it was. Watches see a gap, if there are any writes. */
     public void migrate(Migration migration) throws Exception {
+        Tree before = tree;
+        long handedOverBefore = handedOverBytes;
         Transaction transaction = Transaction.migrating(tree, position, this::onMigrated);
         store.setMigrating(true);
         try {
             migration.run(transaction);
+        } catch (Exception | AssertionError e) {
+            tree = before; // No spill was released meanwhile, so all its nodes are there.
+            handedOverBytes = handedOverBefore;
+            throw e;
         } finally {
             store.setMigrating(false);
             transaction.end();
@@ -136,14 +206,15 @@ public final class ServiceMap {
         return position;
     }
 
-    /** The map as it is now, read-only. */
+    /** The map as it is now, read-only. Within a call, it counts against that call's budget. */
     public StateMap view() {
-        return Transaction.reading(tree);
+        Budget budget = running;
+        return Transaction.reading(tree, budget != null && budget.isOfThisThread() ? budget : Budget.unlimited());
     }
 
     /** Asks the service whether a client may get a proof from the map of a checkpoint. On any thread. */
     public boolean mayProve(ClientId client, ProofQuery query, Tree checkpoint) throws OperationRefusedException {
-        return proofPolicy.mayProve(client, query, Transaction.reading(checkpoint));
+        return proofPolicy.mayProve(client, query, Transaction.reading(checkpoint, Budget.unlimited()));
     }
 
     /**
@@ -165,7 +236,9 @@ public final class ServiceMap {
     private boolean mayWatch(ClientId client, KeyRange range) throws OperationRefusedException {
         try {
             return watchPolicy.mayWatch(client, range, view());
-        } catch (RuntimeException e) {
+        } catch (UncontainedError e) {
+            throw e;
+        } catch (RuntimeException | AssertionError e) {
             // The message stays here: the refusals of all replicas must be equal.
             throw new OperationRefusedException(
                     "the service's mayWatch threw " + e.getClass().getName());
@@ -233,6 +306,10 @@ public final class ServiceMap {
         return freezer.freeze();
     }
 
+    public void restoreFields(SnapshotReader in) throws IOException {
+        restorer.restore(in);
+    }
+
     private static IOException unreadFields() {
         return new IOException("the state has a snapshot that this MapService does not read: start the service that"
                 + " wrote it, or override restoreFields and freezeFields");
@@ -241,7 +318,7 @@ public final class ServiceMap {
     /** The fields, followed by every entry. */
     public StateView freezeWhole() throws IOException {
         StateView fields = freezeFields();
-        StateMap entries = view();
+        StateMap entries = Transaction.reading(tree, Budget.unlimited());
         if (!isInUse.getAsBoolean()) {
             return fields;
         }

@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 
 /** The map as one call of a service sees it. Writes make new trees, so dropping the transaction undoes them. */
 final class Transaction implements StateMap {
-    /** An operation has exceeded a limit of {@link StateMap}. The message is the same at every replica. */
+    /** An operation has exceeded a limit of {@link StateMap}, or its budget. The message is the same at every replica. */
     static final class LimitException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
-        private LimitException(String message) {
+        LimitException(String message) {
             super(message);
         }
     }
@@ -31,29 +31,31 @@ final class Transaction implements StateMap {
     private boolean hasEnded;
 
     private final List<Change> changes = new ArrayList<>();
+    private final Budget budget;
     private int writes;
     private long writtenBytes;
 
     /** Gets the tree after each write of a migration; null for an operation. */
     private final Consumer<Tree> migrated;
 
-    private Transaction(Tree tree, SequenceNumber at, Consumer<Tree> migrated) {
+    private Transaction(Tree tree, SequenceNumber at, Budget budget, Consumer<Tree> migrated) {
+        this.budget = budget;
         this.migrated = migrated;
         this.tree = tree;
         this.at = at;
     }
 
-    static Transaction writing(Tree tree, SequenceNumber at) {
-        return new Transaction(tree, Objects.requireNonNull(at), null);
+    static Transaction writing(Tree tree, SequenceNumber at, Budget budget) {
+        return new Transaction(tree, Objects.requireNonNull(at), budget, null);
     }
 
-    /** A migration is never undone, so it may write any amount. It keeps no list of its changes. */
+    /** A migration may read and write any amount. It keeps no list of its changes. */
     static Transaction migrating(Tree tree, SequenceNumber at, Consumer<Tree> afterWrite) {
-        return new Transaction(tree, Objects.requireNonNull(at), afterWrite);
+        return new Transaction(tree, Objects.requireNonNull(at), Budget.unlimited(), afterWrite);
     }
 
-    static Transaction reading(Tree tree) {
-        return new Transaction(tree, null, null);
+    static Transaction reading(Tree tree, Budget budget) {
+        return new Transaction(tree, null, budget, null);
     }
 
     /** Returns the tree with all writes. Later reads and writes throw. */
@@ -72,12 +74,15 @@ final class Transaction implements StateMap {
             throw new IllegalStateException("the map of an operation is used after that operation: keep neither the"
                     + " StateMap nor its iterators in a field");
         }
+        budget.requireKept();
     }
 
     @Override
     public Optional<Bytes> get(Bytes key) {
         requireOpen();
-        return tree.get(Objects.requireNonNull(key, "key"));
+        Optional<Bytes> value = tree.get(Objects.requireNonNull(key, "key"));
+        budget.onRead(value.isPresent() ? key.length() + value.get().length() : 0);
+        return value;
     }
 
     @Override
@@ -85,7 +90,7 @@ final class Transaction implements StateMap {
         require(key.length(), MAX_KEY_BYTES, "bytes in a key");
         require(value.length(), MAX_VALUE_BYTES, "bytes in a value");
         count(key.length() + value.length());
-        tree = tree.put(key, value, at);
+        tree = tree.write(key, Optional.of(value), at, budget);
         onWritten(key, Optional.of(value));
     }
 
@@ -93,7 +98,7 @@ final class Transaction implements StateMap {
     public boolean delete(Bytes key) {
         count(key.length());
         long before = tree.size();
-        tree = tree.delete(key, at);
+        tree = tree.write(key, Optional.empty(), at, budget);
         if (tree.size() == before) {
             return false;
         }
@@ -136,6 +141,7 @@ final class Transaction implements StateMap {
         Tree now = tree;
         return () -> {
             requireOpen();
+            budget.onRead(0);
             return whileOpen(now.range(from, to));
         };
     }
@@ -151,13 +157,16 @@ final class Transaction implements StateMap {
             @Override
             public Entry next() {
                 requireOpen();
-                return entries.next();
+                Entry entry = entries.next();
+                budget.onRead(entry.key().length() + entry.value().length());
+                return entry;
             }
         };
     }
 
     @Override
     public long size() {
+        budget.requireKept();
         return tree.size();
     }
 

@@ -82,15 +82,17 @@ public final class Tree {
 
     /** The caller checks the lengths of key and value. */
     public Tree put(Bytes key, Bytes value, SequenceNumber at) {
-        return apply(new Edit(source, at, key, Optional.of(value)));
+        return write(key, Optional.of(value), at, Budget.unlimited());
     }
 
     /** Returns this tree if the key is absent. */
     public Tree delete(Bytes key, SequenceNumber at) {
-        return apply(new Edit(source, at, key, Optional.empty()));
+        return write(key, Optional.empty(), at, Budget.unlimited());
     }
 
-    private Tree apply(Edit edit) {
+    /** A put, or without a value a delete. */
+    Tree write(Bytes key, Optional<Bytes> value, SequenceNumber at, Budget budget) {
+        Edit edit = new Edit(source, at, key, value, budget);
         Link next = edit.applyTo(root);
         return edit.hasChanged()
                 ? new Tree(

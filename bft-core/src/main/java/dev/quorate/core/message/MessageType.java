@@ -45,7 +45,8 @@ public enum MessageType {
     WATCH_REPLY(39, Sender.REPLICA, Proof.CHANNEL),
     FETCH_BACKUP(40, Sender.CLIENT, Proof.CHANNEL),
     BACKUP_PART(41, Sender.REPLICA, Proof.CHANNEL),
-    COMPLAINT(42, Sender.CLIENT, Proof.CHANNEL);
+    COMPLAINT(42, Sender.CLIENT, Proof.CHANNEL),
+    CROSS_CHECK(43, Sender.REPLICA, Proof.CHANNEL);
 
     /** Who sends a type of message. */
     public enum Sender {

@@ -82,6 +82,8 @@ public interface MessageVisitor<R> {
 
     R visit(Complaint complaint);
 
+    R visit(CrossCheck check);
+
     R visit(Inspect inspect);
 
     R visit(Inspection inspection);

@@ -38,6 +38,7 @@ public sealed interface ReplicaMessage extends Message
                 FetchLog,
                 Rejoin,
                 Handover,
+                CrossCheck,
                 Inspection {
     /** The replica that says it: {@code i} in the papers. */
     ReplicaId replica();

@@ -47,8 +47,7 @@ public record ReplicaCore(
      */
     public static ReplicaCore create(
             ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
-        ServiceRunner runner =
-                new ServiceRunner(service, config.limits(), config.versions().service());
+        ServiceRunner runner = new ServiceRunner(service, config);
         Signer signer = signer(config, identity);
         ReplicaId id = idOf(config, signer);
         Sealer sealer = new Sealer(
@@ -73,6 +72,11 @@ public record ReplicaCore(
                         sealer);
             }
         };
+    }
+
+    /** The same parts with another protocol. */
+    ReplicaCore with(ReplicaProtocol other) {
+        return new ReplicaCore(id, validator, other, service, sealer);
     }
 
     /** The same parts around another service runner. */

@@ -1,5 +1,6 @@
 package dev.quorate.core.runtime;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.MapService;
@@ -266,7 +267,13 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
                 platform.core(config(), identity, setup.service(), usigs.map(all -> new ReplicaUsig(usig.get(), all)));
         if (current != null) {
             core = core.with(current.core().service()); // The service stays, with the state that it has.
-            core.service().use(config().limits());
+            core.service().use(CallRules.of(config()));
+        }
+        Optional<DecisionCell> decided = DecisionCell.in(store.found().cells())
+                .filter(cell -> !store.isAmnesic() && cell.bindsIn(config().epoch()));
+        if (decided.isPresent()) {
+            log.info("{} has carried out the administrators' decision, and waits until a quorum has", core.id());
+            core = core.with(new DecidedEnd(config(), core.id(), core.sealer(), decided.get()));
         }
         current = new Current(membership, identity, core);
     }

@@ -1,23 +1,30 @@
 package dev.quorate.core.service;
 
+import dev.quorate.core.CallRules;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
+import dev.quorate.core.NamedCall;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Trouble;
 import dev.quorate.core.Versions;
 import dev.quorate.core.map.ChangedKeys;
+import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.map.UncontainedError;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ReplayCheck;
+import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -41,8 +48,7 @@ public final class ServiceRunner {
      */
     public static final int PORTION_BYTES = 4 << 20;
 
-    /** Ends each message that names a {@linkplain #runningCall call}. */
-    public static final String ADVICE = "See 'A bad call' in docs/guides/monitoring.md";
+    private record RunningCall(Operation operation, boolean isFastRead) {}
 
     private final ReplicatedService service;
 
@@ -51,8 +57,11 @@ public final class ServiceRunner {
 
     private final MapRunner maps;
     private final ServiceStates states;
-    private volatile int maxResultBytes;
-    private volatile int maxPredictionBytes;
+    private final CallLog calls = new CallLog();
+
+    /** Those of the present epoch. An ordered operation brings its own. */
+    private volatile CallRules rules;
+
     /** How many exceptions of each type the service has thrown, by kind of call. */
     private final Map<String, Long> failures = new TreeMap<>();
 
@@ -69,20 +78,38 @@ public final class ServiceRunner {
         this(service, limits, 0);
     }
 
-    /** @param version that of the service's initial state */
+    /** For a service at the first level. */
     public ServiceRunner(ReplicatedService service, Limits limits, int version) {
+        this(service, new CallRules(Versions.FIRST.level(), limits), version);
+    }
+
+    /** For a service that is in its initial state under this configuration. */
+    public ServiceRunner(ReplicatedService service, ClusterConfig config) {
+        this(service, CallRules.of(config), config.versions().service());
+    }
+
+    private ServiceRunner(ReplicatedService service, CallRules rules, int version) {
         this.service = service;
+        this.rules = rules;
         this.version = version;
         map = service instanceof MapService own ? Optional.of(own.serviceMap()) : Optional.empty();
         maps = new MapRunner(map);
         states = new ServiceStates(service, map, maps);
-        use(limits);
     }
 
-    /** Takes the limits of a new epoch. On any thread: nobody waits for the results of the epoch before any more. */
-    public void use(Limits limits) {
-        maxResultBytes = limits.get(Limit.MAX_RESULT_BYTES);
-        maxPredictionBytes = limits.get(Limit.MAX_PREDICTION_BYTES);
+    /** Takes the rules of a new epoch. On any thread: nobody waits for the results of the epoch before any more. */
+    public void use(CallRules next) {
+        rules = next;
+    }
+
+    /** What the latest calls have done. */
+    public CallLog calls() {
+        return calls;
+    }
+
+    /** See {@link ReplicatedService#declarations}. On any thread. */
+    public Map<String, String> declarations(int serviceVersion) {
+        return service.declarations(serviceVersion);
     }
 
     /** Whether the service predicts: see {@link PredictingService}. */
@@ -109,16 +136,29 @@ public final class ServiceRunner {
         } catch (Error e) {
             runningCall()
                     .ifPresent(call -> LOG.error(
-                            "The service threw {} in {}. " + ADVICE,
+                            "The service threw {} in {}. " + Trouble.ADVICE,
                             e.getClass().getName(),
                             call));
             throw e;
         }
     }
 
-    /** Names the operation that the service is working on; empty if it is doing something else. On any thread. */
-    public Optional<String> runningCall() {
-        return Optional.ofNullable(running).map(call -> call.inWords(service));
+    /** The call that the service is working on; empty if it is doing something else. On any thread. */
+    public Optional<NamedCall> runningCall() {
+        return Optional.ofNullable(running).map(call -> named(call.operation(), call.isFastRead()));
+    }
+
+    /** Names an operation for people. On any thread. */
+    public NamedCall named(Operation operation, boolean isFastRead) {
+        return new NamedCall(operation.sequenceNumber(), operation.client(), methodOf(operation), isFastRead);
+    }
+
+    private String methodOf(Operation operation) {
+        try {
+            return service.methodOf(operation).orElse("");
+        } catch (RuntimeException | Error e) {
+            return ""; // The position and the client still identify the call.
+        }
     }
 
     private Event carryOut(Effect.ForService effect, Consumer<Event> first) throws IOException {
@@ -172,6 +212,7 @@ public final class ServiceRunner {
     public Event.Executed execute(Effect.Execute effect, Consumer<Event.Executed> first) {
         List<Result> results = new ArrayList<>();
         long bytes = 0;
+        CallLog.Entry logged = new CallLog.Entry(effect.operations().size());
         checkMap(effect.sequenceNumber());
         for (Operation operation : effect.operations()) {
             if (bytes >= PORTION_BYTES) {
@@ -184,30 +225,57 @@ public final class ServiceRunner {
             running = null;
             checkMap(effect.sequenceNumber());
             results.add(result);
+            if (operation.rules().has(Versions.Feature.CROSS_CHECKS)) {
+                logged.add(
+                        operation.client(),
+                        methodOf(operation),
+                        result,
+                        map.map(ServiceMap::takeLastWrites).orElse(List.of()));
+            }
             bytes += result.value().length();
         }
-        effect.migration().ifPresent(next -> migrate(next, effect.sequenceNumber()));
+        calls.add(effect.sequenceNumber(), logged);
+        boolean isUndone =
+                effect.migration().isPresent() && !migrate(effect.migration().getAsInt(), effect.sequenceNumber());
         executed = effect.sequenceNumber();
         return new Event.Executed(
                 executed,
                 results,
-                map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE));
+                map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE),
+                isUndone);
     }
 
-    /** A failure stops the replica: the next configuration needs the migrated state. */
-    private void migrate(int next, SequenceNumber at) {
+    /** Returns false if the migration has failed and is undone. Below level 3, a failure stops the replica. */
+    private boolean migrate(int next, SequenceNumber at) {
         requireCodeFor(next);
         LOG.info("The service migrates to version {} at {}", next, at);
         try {
-            service.migrateToVersion(next);
-        } catch (Exception e) {
+            Optional<StateImage> before = rules.has(Versions.Feature.CONTAINED_CALLS)
+                    ? Optional.of(states.copyFields(version))
+                    : Optional.empty();
+            try {
+                service.migrateToVersion(next);
+                version = next;
+            } catch (Exception | AssertionError e) {
+                checkMap(at);
+                if (before.isEmpty() || e instanceof UncontainedError) {
+                    throw new IllegalStateException(
+                            "the migration to service version " + next
+                                    + " failed: correct it, and start this replica again",
+                            e);
+                }
+                LOG.error(
+                        "The migration to service version {} has failed, and is undone. Correct it, and raise the version again",
+                        next,
+                        e);
+                states.restoreFields(before.get(), version);
+            }
+        } catch (IOException e) {
             checkMap(at);
-            throw new IllegalStateException(
-                    "the migration to service version " + next + " failed: correct it, and start this replica again",
-                    e);
+            throw new UncheckedIOException(e);
         }
         checkMap(at);
-        version = next;
+        return version == next;
     }
 
     private void requireCodeFor(int serviceVersion) {
@@ -223,6 +291,9 @@ public final class ServiceRunner {
     private Result execute(Operation operation) {
         try {
             return result(service.execute(operation), operation);
+        } catch (FailedAssertionException e) {
+            log("failed an assertion in", operation, e.error());
+            return refused(e);
         } catch (OperationRefusedException e) {
             return refused(e);
         } catch (Exception e) {
@@ -233,6 +304,7 @@ public final class ServiceRunner {
     /** Reads in the present state. */
     public Event.ReadDone read(Effect.Read effect) {
         Operation operation = Operation.ofFastRead(effect.read().client(), executed, effect.operation())
+                .withRules(rules)
                 .withServiceVersion(version);
         running = new RunningCall(operation, true);
         Event.ReadDone done = askService(effect.read(), operation);
@@ -263,7 +335,7 @@ public final class ServiceRunner {
         if (value == null) {
             return failed(operation, new NullPointerException("the service returned null"));
         }
-        if (value.length > maxResultBytes) {
+        if (value.length > rules.maxResultBytes()) {
             return Result.error(Result.Outcome.RESULT_TOO_LARGE);
         }
         return Result.ok(Bytes.copyOf(value));
@@ -271,7 +343,7 @@ public final class ServiceRunner {
 
     private Result refused(OperationRefusedException e) {
         Bytes reason = Bytes.wrap(e.reason());
-        return reason.length() > maxResultBytes
+        return reason.length() > rules.maxResultBytes()
                 ? Result.error(Result.Outcome.RESULT_TOO_LARGE)
                 : Result.refused(reason);
     }
@@ -283,7 +355,7 @@ public final class ServiceRunner {
     }
 
     /** Logs the 1st, 2nd, 4th, 8th and so on of each type: clients can cause any number of them. */
-    private void log(String what, Object where, Exception e) {
+    private void log(String what, Object where, Throwable e) {
         if (maps.hasFault()) {
             return; // The service is not to blame.
         }
@@ -306,6 +378,7 @@ public final class ServiceRunner {
             if (prediction == null) {
                 throw new NullPointerException("the service returned null");
             }
+            int maxPredictionBytes = rules.limits().get(Limit.MAX_PREDICTION_BYTES);
             if (prediction.length > maxPredictionBytes) {
                 throw new IllegalStateException("a prediction of " + prediction.length
                         + " bytes exceeds the limit maxPredictionBytes, " + maxPredictionBytes);
@@ -356,6 +429,7 @@ public final class ServiceRunner {
     public Event.StateInstalled install(Effect.InstallState effect) throws IOException {
         requireCodeFor(effect.serviceVersion());
         states.install(effect, executed);
+        calls.clear();
         version = effect.serviceVersion();
         executed = effect.sequenceNumber();
         return new Event.StateInstalled(executed);

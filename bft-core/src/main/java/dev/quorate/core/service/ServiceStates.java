@@ -12,7 +12,9 @@ import dev.quorate.core.map.Tree;
 import dev.quorate.core.service.ServiceRunner.PendingSnapshot;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -132,6 +134,30 @@ final class ServiceStates {
         @Override
         Optional<MapRoot> root() {
             return Objects.requireNonNull(root, "the map is not stored yet");
+        }
+    }
+
+    /** Copies all that a migration cannot undo by itself: the whole state, or of a map's service only its fields. No snapshot may be open. */
+    StateImage copyFields(int version) throws IOException {
+        StateImage.Builder image =
+                new StateImage.Builder(Bookkeeping.of(Bytes.EMPTY), Optional.ofNullable(lastImage), version);
+        if (map.isPresent()) {
+            try (StateView fields = map.get().freezeFields()) {
+                fields.write(image.writer());
+            }
+        } else {
+            service.snapshot(image.writer());
+        }
+        return image.build();
+    }
+
+    /** Goes back to what {@link #copyFields} has returned. */
+    void restoreFields(StateImage copy, int version) throws IOException {
+        SnapshotReader in = new SnapshotReader(copy.service(), version);
+        if (map.isPresent()) {
+            map.get().restoreFields(in);
+        } else {
+            service.restore(in);
         }
     }
 

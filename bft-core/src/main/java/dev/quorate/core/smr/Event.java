@@ -149,8 +149,14 @@ public sealed interface Event {
      * they come in several of these events, in the order of the operations.
      *
      * @param changed what the whole batch has changed in the service's map; only in its last event
+     * @param isMigrationUndone whether the migration after the batch has failed, so that the service is still in its version
      */
-    record Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed) implements Event {
+    record Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed, boolean isMigrationUndone)
+            implements Event {
+        public Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed) {
+            this(sequenceNumber, results, changed, false);
+        }
+
         public Executed(SequenceNumber sequenceNumber, List<Result> results) {
             this(sequenceNumber, results, ChangedKeys.NONE);
         }

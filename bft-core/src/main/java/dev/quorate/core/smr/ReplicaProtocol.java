@@ -1,6 +1,8 @@
 package dev.quorate.core.smr;
 
+import dev.quorate.core.Trouble;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A replica of one protocol, as a deterministic state machine: no threads, sockets, files, clocks or randomness. Not
@@ -20,6 +22,11 @@ public interface ReplicaProtocol {
     /** Whether its state is damaged or wrong, and not yet repaired. */
     default boolean hasDiverged() {
         return false;
+    }
+
+    /** What it waits for that only people can bring about. On any thread. */
+    default Optional<Trouble> trouble() {
+        return Optional.empty();
     }
 
     /** Whether a restart would execute operations again whose results clients may have got. */

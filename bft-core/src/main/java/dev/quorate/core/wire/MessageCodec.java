@@ -19,6 +19,7 @@ import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchState;
@@ -175,6 +176,7 @@ final class MessageCodec {
                 case FETCH_LOG -> MinCodec.fetchLog(envelope.sender(), Wire.FetchLog.parseFrom(payload));
                 case REJOIN -> rejoin(envelope.sender(), Wire.Rejoin.parseFrom(payload));
                 case COMPLAINT -> complaint(envelope.sender(), Wire.Complaint.parseFrom(payload));
+                case CROSS_CHECK -> crossCheck(envelope.sender(), Wire.CrossCheck.parseFrom(payload));
                 case INSPECT -> inspect(envelope.sender(), Wire.Inspect.parseFrom(payload));
                 case INSPECTION -> inspection(envelope.sender(), Wire.Inspection.parseFrom(payload));
             };
@@ -340,6 +342,17 @@ final class MessageCodec {
 
     private static Complaint complaint(int sender, Wire.Complaint wire) {
         return new Complaint(new ClientId(sender), number(wire.getLateMillis()), number(wire.getBytes()));
+    }
+
+    private static CrossCheck crossCheck(int sender, Wire.CrossCheck wire) {
+        return new CrossCheck(
+                new ReplicaId(sender),
+                wire.getDeclarationsList(),
+                new SequenceNumber(number(wire.getFirst())),
+                wire.getBatchesList(),
+                new SequenceNumber(number(wire.getDiffering())),
+                wire.getCallsList(),
+                wire.getWritesList());
     }
 
     private static Inspect inspect(int sender, Wire.Inspect wire) {

@@ -17,6 +17,7 @@ import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
@@ -403,6 +404,7 @@ public final class MessageValidator {
                     case STABLE, MIN_STARTS -> sizes.stable();
                     case HANDOVER -> sizes.handover();
                     case REJOIN -> Rejoin.MAX_USIG_BYTES;
+                    case CROSS_CHECK -> CrossCheck.MAX_BYTES;
                     case MIN_COMMIT -> sizes.quotedUi();
                     case COMMITTED -> sizes.committed();
                     default -> 0;

@@ -14,6 +14,7 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
@@ -328,6 +329,18 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
         return Wire.Complaint.newBuilder()
                 .setLateMillis(complaint.lateMillis())
                 .setBytes(complaint.bytes())
+                .build();
+    }
+
+    @Override
+    public MessageLite visit(CrossCheck check) {
+        return Wire.CrossCheck.newBuilder()
+                .addAllDeclarations(check.declarations())
+                .setFirst(check.first().value())
+                .addAllBatches(check.batches())
+                .setDiffering(check.differing().value())
+                .addAllCalls(check.calls())
+                .addAllWrites(check.writes())
                 .build();
     }
 

@@ -1,12 +1,19 @@
 package dev.quorate.core.wire;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.MapStatistics;
+import dev.quorate.core.NamedCall;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SupportedVersions;
+import dev.quorate.core.Trouble;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +47,13 @@ final class StatusFigures {
     private static final long MAP_SCRUB_ROUNDS = 15;
     private static final long MAP_DAMAGES = 16;
     private static final long MAP_DAMAGED = 17;
+    private static final long TROUBLE = 18;
+    private static final long TROUBLE_AT = 19;
+    private static final long TROUBLE_CLIENT = 20;
+    private static final long TROUBLE_IS_FAST_READ = 21;
+
+    /** The first of 32 keys for the trouble's method or name, each with eight ASCII characters. Zeros fill the last. */
+    private static final long TROUBLE_TEXT = 32;
 
     private final Map<Long, Long> values = new TreeMap<>();
     private final List<ReplicaId> workingPeers = new ArrayList<>();
@@ -80,7 +94,26 @@ final class StatusFigures {
             add(pairs, MAP_DAMAGES, map.damages());
             add(pairs, MAP_DAMAGED, map.isDamaged() ? 1 : 0);
         });
+        status.trouble().ifPresent(trouble -> add(pairs, trouble));
         return pairs;
+    }
+
+    private static void add(List<Long> pairs, Trouble trouble) {
+        add(pairs, TROUBLE, trouble.kind().code());
+        add(pairs, TROUBLE_AT, trouble.position().value());
+        trouble.call().ifPresent(call -> {
+            add(pairs, TROUBLE_CLIENT, call.client().value());
+            add(pairs, TROUBLE_IS_FAST_READ, call.isFastRead() ? 1 : 0);
+        });
+        byte[] text =
+                trouble.call().map(NamedCall::method).orElse(trouble.name()).getBytes(StandardCharsets.US_ASCII);
+        for (int at = 0; at < text.length; at += Long.BYTES) {
+            add(
+                    pairs,
+                    TROUBLE_TEXT + at / Long.BYTES,
+                    ByteBuffer.wrap(Arrays.copyOfRange(text, at, at + Long.BYTES))
+                            .getLong());
+        }
     }
 
     private static void add(List<Long> pairs, long key, long value) {
@@ -115,7 +148,26 @@ final class StatusFigures {
                 figures.number(EPOCH),
                 figures.supported(),
                 ReplicaHealth.ofCode(figures.number(HEALTH)),
-                figures.workingPeers);
+                figures.workingPeers,
+                Arrays.stream(Trouble.Kind.values())
+                        .filter(kind -> kind.code() == figures.values.getOrDefault(TROUBLE, 0L))
+                        .findFirst()
+                        .map(figures::trouble));
+    }
+
+    private Trouble trouble(Trouble.Kind kind) {
+        ByteBuffer characters = ByteBuffer.allocate(NamedCall.LONGEST_METHOD);
+        for (long key = TROUBLE_TEXT; characters.hasRemaining(); key++) {
+            characters.putLong(values.getOrDefault(key, 0L));
+        }
+        String text = new String(characters.array(), StandardCharsets.US_ASCII).replace("\0", "");
+        SequenceNumber at = new SequenceNumber(number(TROUBLE_AT));
+        return values.containsKey(TROUBLE_CLIENT)
+                ? Trouble.in(
+                        kind,
+                        new NamedCall(
+                                at, new ClientId(small(number(TROUBLE_CLIENT))), text, flag(TROUBLE_IS_FAST_READ)))
+                : new Trouble(kind, at, Optional.empty(), text);
     }
 
     private SupportedVersions supported() {

@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.NamedCall;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
@@ -17,6 +18,7 @@ import dev.quorate.core.ReadResult;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.Trouble;
 import dev.quorate.core.View;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -241,7 +243,7 @@ class ServiceRunnerTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .containsExactly(
                         "The service threw java.lang.StackOverflowError in a call of pay?ERROR by client 7 at position 41. "
-                                + ServiceRunner.ADVICE);
+                                + Trouble.ADVICE);
     }
 
     @Test
@@ -249,7 +251,7 @@ class ServiceRunnerTest {
         List<String> names = new ArrayList<>();
         AtomicReference<ServiceRunner> runner = new AtomicReference<>();
         runner.set(reading(operation -> {
-            runner.get().runningCall().ifPresent(names::add);
+            runner.get().runningCall().map(NamedCall::toString).ifPresent(names::add);
             return ReadResult.of(new byte[0]);
         }));
         execute(runner.get(), 5);

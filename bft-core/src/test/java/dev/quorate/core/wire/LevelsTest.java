@@ -57,7 +57,7 @@ class LevelsTest {
     private static final List<String> SEALED = List.of(
             "5701d871934ac05fe2dcba07739cca5d95878dbf2355e0a32b75abbe47c72a6c",
             "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52",
-            "f9dbf275d3c30c41ddf69438317aa25895b9b2dbde24b75b128bbabf9a52b2b1");
+            "36966c0e788d6a55980624b14787dea86e4887901a7dae3baefeb83763291ec5");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"
@@ -150,7 +150,10 @@ class LevelsTest {
                     .raiseServiceVersion()
                     .mayBackUp(new ClientId(1), true)
                     .next();
-            for (ClusterConfig config : List.of(first, second)) {
+            ClusterConfig third = ClusterChange.of(first.withVersions(new Versions(3, 0)))
+                    .removeClient(new ClientId(1))
+                    .next();
+            for (ClusterConfig config : List.of(first, second, third)) {
                 String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
                 facts.add("configuration of " + protocol + " at level "
                         + config.versions().level() + ": fingerprint "

@@ -29,6 +29,7 @@ import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
@@ -132,6 +133,14 @@ final class WireFixture {
                 new Checkpoint(replica(3), new SequenceNumber(256), DIGEST),
                 new Status(replica(1), new View(4), true, new SequenceNumber(256), new SequenceNumber(300)),
                 new Complaint(new ClientId(1), 300, 272),
+                new CrossCheck(
+                        replica(2),
+                        List.of(-1, 2),
+                        new SequenceNumber(257),
+                        List.of(3, 0),
+                        new SequenceNumber(258),
+                        List.of(4),
+                        List.of(5)),
                 new Inspect(new ClientId(1), -5),
                 new Inspection(replica(2), -5, status(2)),
                 new ReqViewChange(replica(2), new View(5)),

@@ -20,6 +20,7 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
@@ -90,6 +91,16 @@ final class WireGenerators {
                                 Arbitraries.longs().between(0, 1L << 40),
                                 Arbitraries.longs().between(0, 1L << 40))
                         .as(Complaint::new);
+            case CROSS_CHECK ->
+                Combinators.combine(
+                                replicas(),
+                                Arbitraries.integers().list().ofSize(4),
+                                sequenceNumbers(),
+                                Arbitraries.integers().list().ofMaxSize(8),
+                                sequenceNumbers(),
+                                Arbitraries.integers().list().ofMaxSize(8),
+                                Arbitraries.integers().list().ofMaxSize(8))
+                        .as(CrossCheck::new);
             case INSPECT ->
                 Combinators.combine(clients(), Arbitraries.longs(), Arbitraries.of(true, false))
                         .as(Inspect::new);

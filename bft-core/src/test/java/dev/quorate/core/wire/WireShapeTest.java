@@ -48,6 +48,7 @@ class WireShapeTest {
                     case READ -> Wire.Read.getDescriptor();
                     case READ_REPLY -> Wire.ReadReply.getDescriptor();
                     case COMPLAINT -> Wire.Complaint.getDescriptor();
+                    case CROSS_CHECK -> Wire.CrossCheck.getDescriptor();
                     case INSPECT -> Wire.Inspect.getDescriptor();
                     case FETCH_PROOF -> Wire.FetchProof.getDescriptor();
                     case WATCH -> Wire.Watch.getDescriptor();

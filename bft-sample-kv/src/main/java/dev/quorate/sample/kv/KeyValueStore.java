@@ -20,6 +20,7 @@ import dev.quorate.sample.kv.layout.KvLayout;
 import dev.quorate.sample.kv.legacy.Migration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -32,6 +33,7 @@ public final class KeyValueStore extends MapService {
     private final long maxStoreBytes;
     private final Migration migration;
     private final boolean permitsFill;
+    private final boolean beginsOnMap;
 
     /** A store in the old form that holds at most {@link KvLimits#DEFAULT_STORE_BYTES}. */
     public KeyValueStore() {
@@ -45,6 +47,7 @@ public final class KeyValueStore extends MapService {
 
     private KeyValueStore(long maxStoreBytes, boolean migrated, boolean permitsFill) {
         this.permitsFill = permitsFill;
+        this.beginsOnMap = migrated;
         this.maxStoreBytes = maxStoreBytes;
         this.migration = new Migration(maxStoreBytes, migrated);
     }
@@ -53,8 +56,8 @@ public final class KeyValueStore extends MapService {
      * A store that begins on the map. All replicas of a cluster must be made in the same way, at every start: a cluster that began
      * with a constructor keeps using it, even after it has migrated.
      *
-     * @param maxStoreBytes the quota: keys, values, and {@link KvLimits#ENTRY_OVERHEAD_BYTES} for each entry. It is part of the
-     *     state, so replicas with different quotas notice that at the first checkpoint
+     * @param maxStoreBytes the quota: keys, values, and {@link KvLimits#ENTRY_OVERHEAD_BYTES} for each entry. Replicas with
+     *     different quotas refuse each other, or below level 3 notice that at the first checkpoint
      */
     public static KeyValueStore onMap(long maxStoreBytes) {
         return new KeyValueStore(maxStoreBytes, true, false);
@@ -66,6 +69,11 @@ public final class KeyValueStore extends MapService {
      */
     public KeyValueStore permittingFill() {
         return new KeyValueStore(maxStoreBytes, isMigrated(), true);
+    }
+
+    @Override
+    public Map<String, String> declarations(int version) {
+        return Map.of("store.properties", maxStoreBytes + " " + beginsOnMap + " " + permitsFill);
     }
 
     /** Whether all entries are in the map. Any thread may call this. */

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -8,6 +9,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
@@ -36,6 +38,7 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
     private final ReplicatedService service;
     private final ServiceRunner runner;
     private final Function<Bytes, Optional<Bytes>> keyOf;
+    private final CallRules rules;
     private final int version;
     private final Bytes initial;
     /** Looked up only, never iterated over. */
@@ -49,21 +52,34 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
         this(newService, maxResultBytes, keyOf, 0);
     }
 
-    /**
-     * @param newService makes a service in its initial state
-     * @param maxResultBytes as in the cluster's limits
-     * @param keyOf see {@link Model#key}
-     * @param version of the service
-     */
+    /** The same at the first level, with the cluster's {@code maxResultBytes}. */
     public ServiceModel(
             Supplier<? extends ReplicatedService> newService,
             int maxResultBytes,
             Function<Bytes, Optional<Bytes>> keyOf,
             int version) {
+        this(
+                newService,
+                new CallRules(Versions.FIRST.level(), Limits.defaults().with(Limit.MAX_RESULT_BYTES, maxResultBytes)),
+                keyOf,
+                version);
+    }
+
+    /**
+     * @param newService makes a service in its initial state
+     * @param rules those of the cluster
+     * @param keyOf see {@link Model#key}
+     * @param version of the service
+     */
+    public ServiceModel(
+            Supplier<? extends ReplicatedService> newService,
+            CallRules rules,
+            Function<Bytes, Optional<Bytes>> keyOf,
+            int version) {
+        this.rules = rules;
         this.version = version;
         this.service = newService.get();
-        this.runner =
-                new ServiceRunner(service, Limits.defaults().with(Limit.MAX_RESULT_BYTES, maxResultBytes), version);
+        this.runner = new ServiceRunner(service, rules.limits(), version);
         this.keyOf = keyOf;
         this.initial = snapshot();
     }
@@ -99,7 +115,8 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
         } catch (IOException e) {
             throw new UncheckedIOException("the service cannot restore what it wrote itself", e);
         }
-        Operation operation = new Operation(invocation.client(), SequenceNumber.ZERO, invocation.operation());
+        Operation operation =
+                new Operation(invocation.client(), SequenceNumber.ZERO, invocation.operation()).withRules(rules);
         Result result = runner.execute(new Effect.Execute(SequenceNumber.ZERO, List.of(operation)), first -> {})
                 .results()
                 .get(0);

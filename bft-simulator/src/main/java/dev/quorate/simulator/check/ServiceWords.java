@@ -2,6 +2,7 @@ package dev.quorate.simulator.check;
 
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
+import java.util.List;
 
 /** How reports put what clients ask a service for, and what they are told. */
 public interface ServiceWords {
@@ -23,6 +24,11 @@ public interface ServiceWords {
 
     /** The result of an operation. */
     String result(Bytes operation, Bytes result);
+
+    /** What the runs so far have left untested, for a reader of the test's output. */
+    default List<String> remarks() {
+        return List.of();
+    }
 
     /** What to write to run a seed again. */
     default String repeat(long seed) {

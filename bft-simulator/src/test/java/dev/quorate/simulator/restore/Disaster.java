@@ -119,7 +119,7 @@ final class Disaster {
                 folder,
                 set.config().clusterId(),
                 List.of(0),
-                (old, last, first) -> first,
+                (old, last, changes, first) -> first,
                 step -> {});
         return service;
     }

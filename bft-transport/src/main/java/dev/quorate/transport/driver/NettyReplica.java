@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.driver.Host;
@@ -57,11 +58,13 @@ public final class NettyReplica implements ControlledReplica {
     private static final long WITHOUT_QUORUM_MILLIS = 200;
 
     private static final Duration HEALTH_LOG_PERIOD = Duration.ofSeconds(1);
+    private static final Duration CROSS_CHECK_PERIOD = Duration.ofSeconds(1);
 
     /** @param mayStop opens when the protocol is ready to stop, or has ended */
     private record InEpoch(Rounds rounds, ReplicaNetwork network, CountDownLatch mayStop) {}
 
     private final ReplicaLifecycle lifecycle;
+    private final ReplicaFiles files;
     private final Function<ClusterConfig, TransportLimits> limits;
     private final ReplicaReports reports;
     private final ReplicaChannels channels;
@@ -95,6 +98,7 @@ public final class NettyReplica implements ControlledReplica {
         ReplicaCore core = lifecycle.current().core();
         String name = "quorate-replica-" + core.id().value();
         this.lifecycle = lifecycle;
+        this.files = setup.files();
         this.limits = limits;
         reports = new ReplicaReports(
                 setup,
@@ -120,6 +124,7 @@ public final class NettyReplica implements ControlledReplica {
             throw e;
         }
         replica.channels.every(HEALTH_LOG_PERIOD, () -> replica.driver.health().logChange(replica.id()));
+        replica.channels.every(CROSS_CHECK_PERIOD, replica.driver::crossCheck);
         replica.reports.start();
         replica.lanes.start();
         replica.thread.start();
@@ -200,6 +205,7 @@ public final class NettyReplica implements ControlledReplica {
         @Override
         public void halted(String reason) {
             LOG.error("{} stops, since its state is wrong: {}", id(), reason);
+            files.halted(reason);
             halt = new HaltException(reason);
         }
 
@@ -285,6 +291,13 @@ public final class NettyReplica implements ControlledReplica {
             LOG.error("{} cannot enter the next epoch: {}. Correct that, and restart it", id(), cause.getMessage());
             end(cause);
         } else {
+            if (job == Job.CALL && cause instanceof Error) {
+                files.halted("its service threw " + cause.getClass().getName()
+                        + driver.service()
+                                .runningCall()
+                                .map(call -> " in " + call)
+                                .orElse(""));
+            }
             fail(job.failure(cause), cause);
         }
     }

@@ -234,6 +234,7 @@ final class ReplicaNetwork implements Network, Acceptor {
      * noticed.
      */
     private Receiver replicaConnected(ReplicaId peer, Connection connection) {
+        rounds.greeting().filter(connection::send).ifPresent(sent -> connection.flush());
         Connection previous;
         // Two event loops may race here: the protocol's last event must match the actual state.
         synchronized (replicas) {

@@ -1,6 +1,7 @@
 package dev.quorate.transport.report;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Trouble;
 import dev.quorate.core.runtime.Membership;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.transport.channel.LogThrottle;
@@ -139,7 +140,7 @@ final class NoticeLog implements Consumer<Notice> {
                     "executes nothing more, because the checkpoint at " + stall.sequenceNumber()
                             + " does not become stable: " + stall.agreeing() + " vouch for this replica's state, "
                             + stall.differing() + " for a different one, and the others for none. Check those that"
-                            + " differ or do not answer");
+                            + " differ or do not answer. " + Trouble.ADVICE);
         } else if (notice instanceof Notice.Diverged diverged) {
             log(
                     Level.ERROR,

@@ -1,5 +1,7 @@
 package dev.quorate.objects;
 
+import dev.quorate.core.CallRules;
+import dev.quorate.core.Versions;
 import dev.quorate.objects.codec.Codec;
 import java.util.List;
 import java.util.Optional;
@@ -41,21 +43,23 @@ final class Call {
         return resultShape.isEmpty();
     }
 
-    /** The reply if the method has returned. */
-    byte[] returned(Object value) {
-        return Codec.bytesOf(out -> {
-            out.writeUInt32NoTag(0);
-            if (resultShape.isPresent()) {
-                out.writeStringNoTag(resultShape.get());
-            }
-            if (signature.result().isPresent()) {
-                signature.result().get().write(value, out);
-            }
-        });
+    /** The reply if the method has returned. From level 3 on, one that no client can get is not written to its end. */
+    byte[] returned(Object value, CallRules rules) {
+        return Codec.bytesOf(
+                out -> {
+                    out.writeUInt32NoTag(0);
+                    if (resultShape.isPresent()) {
+                        out.writeStringNoTag(resultShape.get());
+                    }
+                    if (signature.result().isPresent()) {
+                        signature.result().get().write(value, out);
+                    }
+                },
+                rules.has(Versions.Feature.CONTAINED_CALLS) ? rules.maxResultBytes() : Integer.MAX_VALUE - 1);
     }
 
     /** The reply if the method has thrown; empty if the exception is not declared. */
-    Optional<byte[]> thrown(Throwable exception) {
+    Optional<byte[]> thrown(Throwable exception, CallRules rules) {
         List<Thrown> declared = signature.exceptions();
         return declared.stream()
                 .filter(each -> each.is(exception))
@@ -66,6 +70,9 @@ final class Call {
                         out.writeStringNoTag(thrown.shape());
                     }
                     thrown.write(exception, out);
+                    if (resultShape.isPresent() && rules.has(Versions.Feature.CONTAINED_CALLS)) {
+                        thrown.writeLostMessage(exception, out);
+                    }
                 }));
     }
 

@@ -5,8 +5,10 @@ import dev.quorate.objects.codec.UnfitException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * One version of a service in words, and whether it can follow another. A replica's start and a user's test make the same checks.
@@ -138,6 +140,21 @@ final class Description {
             throw new UnfitException("this version has no such object: add it, or rename its interface with @KnownAs");
         }
         return objects.get(name);
+    }
+
+    /**
+     * What replicas compare. A new stored collection leaves no trace until it is written, so each has a name of its own, which the other
+     * side may lack.
+     */
+    Map<String, String> declarations(int version) {
+        Map<String, String> all = new TreeMap<>();
+        for (String line : lines(version)) {
+            String name = line.startsWith("stored ")
+                    ? "the collection " + line.split(" ", 3)[1]
+                    : "the methods and plain fields";
+            all.merge(name, line, (before, next) -> before + "\n" + next);
+        }
+        return all;
     }
 
     /** What exists in a version of the service. */

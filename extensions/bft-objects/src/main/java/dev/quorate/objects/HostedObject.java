@@ -1,7 +1,9 @@
 package dev.quorate.objects;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateView;
+import dev.quorate.core.map.UncontainedError;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Names;
@@ -30,7 +32,7 @@ final class HostedObject {
     private PlainState state;
     /** Whether a fast read, a guard or a watch rule has run since the last ordered call. None of them may change the state. */
     private boolean isDistrusted;
-    /** Whether a guard or a watch rule was among them. Then a fast read looks for changes, too, which takes its time. */
+    /** Whether a guard, a watch rule or an ordered read was among them. Then a fast read looks for changes, too, which takes its time. */
     private boolean hasCheckedRights;
 
     private boolean hasWarned;
@@ -96,9 +98,11 @@ final class HostedObject {
      * @param invocation {@linkplain #invoke invokes} it. Stored collections and agreed values work only meanwhile, because a restore
      *     has neither
      * @param isOrdered whether all replicas execute it: not so for a fast read
+     * @param keepsChanges false for an ordered read whose changes to plain fields are undone
      * @param checksReads whether to look if a {@link ReadOnly} method changes the state, which takes its time
      */
-    byte[] call(Call call, Callable<byte[]> invocation, boolean isOrdered, boolean checksReads) throws Exception {
+    byte[] call(Call call, Callable<byte[]> invocation, boolean isOrdered, boolean keepsChanges, boolean checksReads)
+            throws Exception {
         if (checksReads && call.signature().isReadOnly()) {
             undoStrayChanges();
             return checkedRead(call, invocation);
@@ -110,6 +114,10 @@ final class HostedObject {
             return invocation.call();
         }
         undoStrayChanges();
+        if (!keepsChanges) {
+            distrust();
+            return invocation.call();
+        }
         return ordered(call, invocation);
     }
 
@@ -124,7 +132,7 @@ final class HostedObject {
         return Optional.of((Guarded) state.object());
     }
 
-    /** A guard or a watch rule is about to run. The next call undoes its changes first. */
+    /** A guard, a watch rule or an ordered read is about to run. The next call undoes its changes first. */
     void distrust() {
         isDistrusted = true;
         hasCheckedRights = true;
@@ -157,7 +165,7 @@ final class HostedObject {
         } finally {
             if (!state.isUnchanged()) {
                 RestoredTwin.firstDifference(before, state.presentBytes()).ifPresent(field -> {
-                    throw new AssertionError(
+                    throw new UncontainedError(
                             call.signature() + " is @ReadOnly, and changes the state of the object: " + field);
                 });
             }
@@ -229,7 +237,7 @@ final class HostedObject {
             state = state.moveTo(bound());
         } catch (RuntimeException e) {
             // An exception would become a result, and the replica would go on with a damaged object.
-            throw new AssertionError("could not make a new " + name() + " for a rollback: see the cause", e);
+            throw new UncontainedError("could not make a new " + name() + " for a rollback: see the cause", e);
         }
     }
 
@@ -240,11 +248,11 @@ final class HostedObject {
     }
 
     /** Calls the method, and returns the reply. */
-    byte[] invoke(Call call) throws Exception {
+    byte[] invoke(Call call, CallRules rules) throws Exception {
         try {
-            return call.returned(result(call.signature().method().invoke(state.object(), call.arguments())));
+            return call.returned(result(call.signature().method().invoke(state.object(), call.arguments())), rules);
         } catch (InvocationTargetException e) {
-            throw thrown(call, e.getCause());
+            throw thrown(call, e.getCause(), rules);
         }
     }
 
@@ -263,11 +271,11 @@ final class HostedObject {
         }
     }
 
-    private static Exception thrown(Call call, Throwable cause) {
+    private static Exception thrown(Call call, Throwable cause, CallRules rules) {
         if (cause instanceof Error error) {
             throw error;
         }
-        return call.thrown(cause).<Exception>map(Declared::new).orElse((Exception) cause);
+        return call.thrown(cause, rules).<Exception>map(Declared::new).orElse((Exception) cause);
     }
 
     /** The plain fields as they are now, to be written on another thread. */

@@ -1,7 +1,9 @@
 package dev.quorate.objects;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ProofQuery;
@@ -10,7 +12,11 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.Versions;
+import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.map.UncontainedError;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.KeptIfTooLarge;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
@@ -19,11 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The objects of an {@link ObjectService}: hands each call to its object, and writes and restores their plain fields. */
 final class HostedObjects {
@@ -39,6 +48,8 @@ final class HostedObjects {
     /** Looked up only. */
     private final IdentityHashMap<Signature, HostedObject> targets = new IdentityHashMap<>();
 
+    private final Set<String> keptIfTooLarge = new TreeSet<>();
+
     private volatile Predicate<ClientId> provers = client -> false;
     /** When anything may have changed last. */
     private SequenceNumber lastChanged = SequenceNumber.ZERO;
@@ -46,7 +57,10 @@ final class HostedObjects {
     private int oldestVersion;
     private int newestVersion;
     private boolean isMapInUse;
-    private boolean isSimulated;
+    /** The methods that have returned in a simulation; null outside of one. */
+    private Set<String> succeeded;
+
+    private final Map<String, String> settings = new TreeMap<>();
 
     /** Answers {@link Declarations}. */
     private static final class Catalogue implements Declarations {
@@ -82,6 +96,9 @@ final class HostedObjects {
         for (Signature signature : object.signatures()) {
             methods.add(signature);
             targets.put(signature, object);
+            if (signature.method().isAnnotationPresent(KeptIfTooLarge.class)) {
+                keptIfTooLarge.add(signature.name());
+            }
         }
     }
 
@@ -103,6 +120,17 @@ final class HostedObjects {
     }
 
     // --- calls
+
+    /** The operation as its transaction has to see it. The replica still applies the cluster's limit to the result. */
+    Operation forTransaction(Operation operation) {
+        if (keptIfTooLarge.isEmpty()
+                || methodOf(operation.bytes()).filter(keptIfTooLarge::contains).isEmpty()) {
+            return operation;
+        }
+        CallRules rules = operation.rules();
+        return operation.withRules(new CallRules(
+                rules.level(), rules.limits().with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max())));
+    }
 
     byte[] execute(Operation operation, StateMap state) throws Exception {
         Call call = admit(operation, state, true);
@@ -128,7 +156,7 @@ final class HostedObjects {
 
     /** Reads a call, unless a {@link Guarded} object refuses its client. */
     private Call admit(Operation operation, StateMap state, boolean isOrdered) throws OperationRefusedException {
-        Methods.Found found = methods.in(operation.serviceVersion()).find(operation.bytes());
+        Methods.Found found = methods.in(operation.serviceVersion()).find(operation.bytes(), operation.rules());
         Optional<Guarded> guard = targets.get(found.signature()).guard(isOrdered);
         if (guard.isPresent()) {
             current.begin(operation, isOrdered);
@@ -149,8 +177,23 @@ final class HostedObjects {
 
     private byte[] run(Call call, Operation operation, StateMap state, boolean isOrdered) throws Exception {
         HostedObject target = targets.get(call.signature());
+        boolean keepsChanges =
+                !call.signature().isReadOnly() || !operation.rules().has(Versions.Feature.CONTAINED_CALLS);
         try {
-            return target.call(call, () -> invoke(target, call, operation, state, isOrdered), isOrdered, isSimulated);
+            byte[] reply = target.call(
+                    call,
+                    () -> invoke(target, call, operation, state, isOrdered),
+                    isOrdered,
+                    keepsChanges,
+                    isSimulated());
+            if (isSimulated()) {
+                succeeded.add(call.signature().name());
+            }
+            return reply;
+        } catch (AssertionError e) {
+            throw isSimulated() && !(e instanceof UncontainedError)
+                    ? new UncontainedError(String.valueOf(e.getMessage()), e)
+                    : e;
         } catch (UnfitException e) {
             throw new OperationRefusedException(e.getMessage());
         }
@@ -161,8 +204,14 @@ final class HostedObjects {
         current.begin(operation, isOrdered);
         tables.begin(state, !call.signature().isReadOnly());
         try {
-            byte[] reply = target.invoke(call);
+            byte[] reply = target.invoke(call, operation.rules());
+            if (!call.signature().isReadOnly()) {
+                ServiceMap.requireFit(reply, operation.rules());
+            }
             tables.flush();
+            var unused =
+                    state.size(); // Throws if the method has swallowed the end of its budget, while its fields can be
+            // undone.
             return reply;
         } finally {
             tables.end();
@@ -294,15 +343,56 @@ final class HostedObjects {
         }
     }
 
+    void declare(String name, String text) {
+        settings.put(Objects.requireNonNull(name), Objects.requireNonNull(text));
+    }
+
+    /** On any thread. */
+    Map<String, String> declarations(int version) {
+        Map<String, String> all = description().declarations(version);
+        all.putAll(settings);
+        return all;
+    }
+
     Description description() {
         return new Description(objects, methods, tables);
     }
 
     // --- simulations
 
-    /** From now on a {@link ReadOnly} method that changes the state is an error, which stops the replica. */
-    void simulate() {
-        isSimulated = true;
+    /**
+     * From now on a failed assertion stops the replica, and so does a {@link ReadOnly} method that changes the state.
+     *
+     * @param returned gets the name of each method that has returned
+     */
+    void simulate(Set<String> returned) {
+        succeeded = returned;
+    }
+
+    private boolean isSimulated() {
+        return succeeded != null;
+    }
+
+    /** The names of the methods. */
+    Stream<String> methodNames() {
+        return signatures().stream().map(Signature::name);
+    }
+
+    private List<Signature> signatures() {
+        return objects.values().stream()
+                .flatMap(object -> object.signatures().stream())
+                .toList();
+    }
+
+    /** A call of any method, from a client of the first format or with other types. */
+    byte[] sampleAltered(RandomGenerator random) {
+        Signature signature = anySignature(random);
+        return random.nextInt(4) == 0 ? signature.firstFormat(signature.sample(random)) : signature.alteredCall(random);
+    }
+
+    private Signature anySignature(RandomGenerator random) {
+        List<Signature> all = signatures();
+        return all.get(random.nextInt(all.size()));
     }
 
     /** The bytes of what each plain field holds now. */
@@ -321,17 +411,14 @@ final class HostedObjects {
 
     /** A call of any method, as a client of a simulation makes it. */
     byte[] sample(RandomGenerator random) {
-        List<Signature> all = objects.values().stream()
-                .flatMap(object -> object.signatures().stream())
-                .toList();
-        Signature signature = all.get(random.nextInt(all.size()));
+        Signature signature = anySignature(random);
         return signature.call(signature.sample(random));
     }
 
     /** The call that an operation makes; empty if it is refused. */
     Optional<Call> call(Bytes operation) {
         try {
-            return Optional.of(methods.find(operation).read());
+            return Optional.of(methods.find(operation, CallRules.newest()).read());
         } catch (OperationRefusedException e) {
             return Optional.empty();
         }

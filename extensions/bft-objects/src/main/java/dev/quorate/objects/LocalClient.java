@@ -2,9 +2,12 @@ package dev.quorate.objects;
 
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -14,6 +17,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A client for unit tests. It calls one service in this process, with no cluster and no store. Calls are encoded, checked and rolled
- * back as in a cluster, and watches work. The service runs in its newest version. Proofs need a
+ * back as in a cluster, and watches work. The service runs in its newest version, at the newest level. Proofs need a
  * cluster. Thread-safe.
  *
  * <pre>{@code
@@ -43,11 +47,13 @@ public final class LocalClient implements BftClient {
     /** What all clients of one service share. Its monitor stands for the service's thread. */
     private static final class Host {
         private final ReplicatedService service;
+        private final CallRules rules;
         private SequenceNumber position = SequenceNumber.ZERO;
         private Instant now = START;
         private CompletableFuture<Void> nextCall = new CompletableFuture<>();
 
-        private Host(ReplicatedService service) {
+        private Host(ReplicatedService service, CallRules rules) {
+            this.rules = rules;
             this.service = service;
         }
     }
@@ -59,7 +65,16 @@ public final class LocalClient implements BftClient {
 
     /** Client 0 of a service. The agreed time stands still until {@link #advance} moves it. */
     public static LocalClient of(ReplicatedService service) {
-        return new LocalClient(new Host(service), new ClientId(0));
+        return of(
+                service,
+                new CallRules(
+                        Versions.newestLevel(),
+                        Limits.defaults().with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max())));
+    }
+
+    /** The same under a cluster's rules, such as {@link CallRules#newest}. Otherwise calls have no budget, and results may have 64 MiB. */
+    public static LocalClient of(ReplicatedService service, CallRules rules) {
+        return new LocalClient(new Host(service, rules), new ClientId(0));
     }
 
     /** Another client of the same service. */
@@ -85,11 +100,19 @@ public final class LocalClient implements BftClient {
         synchronized (host) {
             host.position = host.position.plus(1);
             result = answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
+            result = result.isCompletedExceptionally() ? result : unlessTooLarge(result.join());
             thisCall = host.nextCall;
             host.nextCall = new CompletableFuture<>();
         }
         thisCall.complete(null);
         return result;
+    }
+
+    private CompletableFuture<byte[]> unlessTooLarge(byte[] result) {
+        return result != null && result.length > host.rules.maxResultBytes()
+                ? CompletableFuture.failedFuture(new InvocationException(
+                        InvocationException.Reason.RESULT_TOO_LARGE, "the result exceeds the limit maxResultBytes"))
+                : CompletableFuture.completedFuture(result);
     }
 
     private Operation agree(Bytes operation) throws Exception {
@@ -105,6 +128,7 @@ public final class LocalClient implements BftClient {
 
     private Operation operation(Bytes bytes, AgreedValues agreed) {
         return new Operation(self, host.position, bytes, agreed, 0)
+                .withRules(host.rules)
                 .withServiceVersion(host.service.newestServiceVersion());
     }
 

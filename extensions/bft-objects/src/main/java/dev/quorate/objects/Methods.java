@@ -1,7 +1,9 @@
 package dev.quorate.objects;
 
 import com.google.protobuf.CodedInputStream;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Decoder;
@@ -91,6 +93,9 @@ final class Methods {
                 return Optional.ofNullable(byId.get(id)).map(Signature::name);
             }
             String description = in.readString();
+            if (byDescription.containsKey(description)) {
+                return Optional.of(byDescription.get(description).name());
+            }
             return byId.values().stream()
                     .map(Signature::name)
                     .filter(name -> description.startsWith(name + "("))
@@ -101,8 +106,11 @@ final class Methods {
     }
 
     /** Finds the method that a client calls. Its bytes may be hostile. */
-    Found find(Bytes operation) throws OperationRefusedException {
-        Codec.Source in = new Codec.Source(CodedInputStream.newInstance(operation.unsafeArray()), true);
+    Found find(Bytes operation, CallRules rules) throws OperationRefusedException {
+        Codec.Source in = new Codec.Source(
+                CodedInputStream.newInstance(operation.unsafeArray()),
+                true,
+                rules.has(Versions.Feature.CONTAINED_CALLS));
         return refusingMistakes(() -> {
             long id = operation.length() < Long.BYTES ? 0 : in.in().readFixed64();
             return id == Call.DESCRIBED
@@ -125,7 +133,7 @@ final class Methods {
             throw new UnfitException(
                     "its description is longer than " + maxDescription + " characters: upgrade the client");
         }
-        Match match = match(MethodShape.parse(description));
+        Match match = match(MethodShape.parse(description), in.isLimited());
         return new Found(match.signature(), () -> {
             Object[] arguments = arguments(match.parameters(), in);
             if (!in.in().isAtEnd()) {
@@ -185,13 +193,13 @@ final class Methods {
         MethodShape earlier = MethodShape.parse(description);
         Signature same = byDescription.get(earlier.withoutConstants().toString());
         if (same == null) {
-            match(earlier);
+            match(earlier, true);
         } else {
-            match(earlier, same); // It may lack constants.
+            match(earlier, same, true); // It may lack constants.
         }
     }
 
-    private Match match(MethodShape earlier) {
+    private Match match(MethodShape earlier, boolean checksConstructors) {
         List<Match> matches = new ArrayList<>();
         String reason = "the service has no such method. Rename a method with @KnownAs, and upgrade replicas before"
                 + " clients";
@@ -199,7 +207,7 @@ final class Methods {
             if (signature.name().equals(earlier.name())
                     && signature.parameters().size() == earlier.parameters().size()) {
                 try {
-                    matches.add(match(earlier, signature));
+                    matches.add(match(earlier, signature, checksConstructors));
                 } catch (UnfitException e) {
                     reason = e.getMessage();
                 }
@@ -211,8 +219,8 @@ final class Methods {
         return matches.get(0);
     }
 
-    private static Match match(MethodShape earlier, Signature signature) {
-        Evolution evolution = Evolution.forOneCall();
+    private static Match match(MethodShape earlier, Signature signature, boolean checksConstructors) {
+        Evolution evolution = Evolution.forOneCall(checksConstructors);
         List<Decoder<Object>> parameters = new ArrayList<>();
         for (Codec<Object> parameter : signature.parameters()) {
             int index = parameters.size();

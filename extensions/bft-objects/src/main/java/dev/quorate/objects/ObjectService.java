@@ -13,7 +13,9 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -118,6 +120,15 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     /**
+     * Names a setting that decides results, such as a quota from a file. From level 3 on, replicas with different values refuse each
+     * other before they acknowledge anything. They compare the objects' methods and types in the same way. Call only before the service starts.
+     */
+    public ObjectService withSetting(String name, String value) {
+        objects.declare(name, value);
+        return this;
+    }
+
+    /**
      * Gives the objects an external value through {@link Agreed#prediction}: an exchange rate, a measurement. The
      * primary predicts it once for a batch of calls, and the other replicas accept or refuse it.
      *
@@ -176,7 +187,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     final byte[] transact(Operation operation) throws Exception {
         try {
-            return super.execute(operation);
+            return super.execute(objects.forTransaction(operation));
         } catch (HostedObject.Declared e) {
             return e.reply;
         }
@@ -194,7 +205,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     public final ReadResult read(Operation operation) throws Exception {
-        return objects.read(operation, state());
+        return serviceMap().read(operation, () -> objects.read(operation, state()));
     }
 
     @Override
@@ -206,6 +217,11 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     @Override
     protected final boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
         return objects.mayWatch(client, range, state);
+    }
+
+    @Override
+    public final Map<String, String> declarations(int version) {
+        return objects.declarations(version);
     }
 
     @Override
@@ -239,8 +255,8 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     /** From now on this service checks what a simulation has to find. */
-    final void simulate(RestoredTwin restored) {
-        objects.simulate();
+    final void simulate(RestoredTwin restored, Set<String> succeeded) {
+        objects.simulate(succeeded);
         twin = restored;
     }
 

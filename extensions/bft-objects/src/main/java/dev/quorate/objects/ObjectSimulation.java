@@ -9,9 +9,12 @@ import dev.quorate.objects.codec.HostileRandom;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.check.ServiceWords;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,14 +32,18 @@ import java.util.random.RandomGenerator;
  * }</pre>
  *
  * <p>Clients call all methods. Most arguments are drawn from a few values. The others are hostile: nulls, extreme numbers and times, NaN,
- * empty and long texts, and duplicates. So a method must limit a number before it loops or allocates that often.
+ * empty and long texts, and duplicates. So a method must limit a number before it loops or allocates that often. Some calls come from
+ * older or altered interfaces, whose records lack components. Methods that never returned are logged at the end.
  *
  * <p>The simulation fails if replicas come to different states or results, if a client's result differs from the unreplicated object's,
- * if a {@link ReadOnly} method changes anything, or if a call ends differently in an object that was just restored.
+ * if a {@link ReadOnly} method changes anything, if an assertion fails, or if a call ends differently in an object that was just restored.
  */
 public final class ObjectSimulation {
     /** One in so many calls may have hostile arguments. */
     private static final int HOSTILE_RARITY = 3;
+
+    /** One in so many calls comes from another version of the interface. */
+    private static final int ALTERED_RARITY = 6;
 
     private ObjectSimulation() {}
 
@@ -65,7 +72,9 @@ public final class ObjectSimulation {
     }
 
     private static byte[] sample(HostedObjects objects, Random random) {
-        if (random.nextInt(HOSTILE_RARITY) == 0) {
+        if (random.nextInt(ALTERED_RARITY) == 0) {
+            return objects.sampleAltered(random);
+        } else if (random.nextInt(HOSTILE_RARITY) == 0) {
             try {
                 return objects.sample(new HostileRandom(random.nextLong()));
             } catch (RuntimeException e) {
@@ -102,22 +111,26 @@ public final class ObjectSimulation {
 
     private static Simulation of(
             Supplier<? extends ReplicatedService> services, HostedObjects objects, OperationGenerator operations) {
+        Set<String> succeeded = ConcurrentHashMap.newKeySet();
         Supplier<ReplicatedService> simulated = () -> {
             ObjectService service = objectService(services.get());
             // A replica attaches its store. Comparing once is enough: in the unreplicated service that repeats all
             // calls.
             Object ownStore = service.serviceMap().store();
-            service.simulate(new RestoredTwin(
-                    service,
-                    () -> objectService(services.get()),
-                    () -> ownStore.equals(service.serviceMap().store())));
+            service.simulate(
+                    new RestoredTwin(
+                            service,
+                            () -> objectService(services.get()),
+                            () -> ownStore.equals(service.serviceMap().store())),
+                    succeeded);
             return service;
         };
         return Simulation.of(simulated, operations)
+                .atNewestLevel()
                 .reads(operation -> objects.call(operation)
                         .filter(call -> call.signature().isReadOnly())
                         .isPresent())
-                .describedBy(new Calls(objects));
+                .describedBy(new Calls(objects, succeeded));
     }
 
     private static ObjectService objectService(ReplicatedService service) {
@@ -128,7 +141,17 @@ public final class ObjectSimulation {
     }
 
     /** Reports calls as they are written. */
-    private record Calls(HostedObjects objects) implements ServiceWords {
+    private record Calls(HostedObjects objects, Set<String> succeeded) implements ServiceWords {
+        @Override
+        public List<String> remarks() {
+            return objects.methodNames()
+                    .distinct()
+                    .filter(name -> !succeeded.contains(name))
+                    .map(name -> "No call of " + name
+                            + " has succeeded, so the code after its checks is untested. Draw calls that get past them")
+                    .toList();
+        }
+
         @Override
         public String operation(Bytes operation) {
             return objects.call(operation).map(Call::toString).orElseGet(operation::toString);

@@ -5,6 +5,7 @@ import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.map.UncontainedError;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.HashOrders;
 import java.io.ByteArrayInputStream;
@@ -92,10 +93,10 @@ final class RestoredTwin {
     private void compare(Call call, Outcome expected, Outcome actual) throws IOException {
         Optional<String> field = firstDifference(fields(live), fields(restored));
         if (field.isPresent()) {
-            throw new AssertionError("After " + call + ", " + field.get()
+            throw new UncontainedError("After " + call + ", " + field.get()
                     + " differs between an object that ran on and one that was restored" + ADVICE);
         } else if (!expected.seen().equals(actual.seen())) {
-            throw new AssertionError(call + " gives " + expected.inWords(call) + " in an object that ran on, but "
+            throw new UncontainedError(call + " gives " + expected.inWords(call) + " in an object that ran on, but "
                     + actual.inWords(call) + " in one that was restored" + ADVICE);
         }
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.quorate.core.InvocationException;
 import dev.quorate.crypto.Digest;
+import dev.quorate.objects.codec.AlteredCalls;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Evolution;
@@ -186,6 +187,19 @@ final class Signature {
     /** Arguments for a simulation. */
     Object[] sample(RandomGenerator random) {
         return parameters.stream().map(parameter -> parameter.sample(random)).toArray();
+    }
+
+    /** A call for a simulation, of a client with another version of the method. */
+    byte[] alteredCall(RandomGenerator random) {
+        AlteredCalls calls = new AlteredCalls(random);
+        MethodShape altered = calls.alter(shape());
+        return Codec.bytesOf(out -> {
+            out.writeFixed64NoTag(Call.DESCRIBED);
+            out.writeStringNoTag(altered.withoutConstants().toString());
+            for (Shape parameter : altered.parameters()) {
+                calls.write(parameter, out);
+            }
+        });
     }
 
     /** What the caller gets: the result, null if there is none, or the exception that the object threw. */

@@ -16,14 +16,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
 
 /**
  * The fields of an object that are its state. All are, but for {@code transient} ones, {@link Agreed}, and final ones that hold a
  * value which never changes.
  */
 final class StateFields {
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
     private final Class<?> owner;
     private final SortedMap<String, StateField> fields = new TreeMap<>();
 
@@ -101,6 +106,7 @@ final class StateFields {
         int modifiers = field.getModifiers();
         if (Modifier.isStatic(modifiers)) {
             if (Modifier.isFinal(modifiers) || field.isSynthetic()) {
+                warnIfMutable(field);
                 return Optional.empty();
             }
             throw new UnfitException(
@@ -129,6 +135,19 @@ final class StateFields {
             return Optional.empty();
         }
         throw new UnfitException("final, but what it holds may change: make it not final");
+    }
+
+    /** Earlier releases accepted such a field, and one that only counts for a metric does no harm. So it is not refused. */
+    private static void warnIfMutable(Field field) {
+        String kind = field.getType().getName();
+        if ((kind.startsWith("java.util.concurrent.") || RandomGenerator.class.isAssignableFrom(field.getType()))
+                && WARNED.add(field.toString())) {
+            System.getLogger(ObjectService.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            field.getDeclaringClass().getSimpleName() + "." + field.getName()
+                                    + " is static and can change, but is in no snapshot. If a result depends on it, replicas will differ: make it a plain field");
+        }
     }
 
     private static Codec<Object> codec(Field field) {

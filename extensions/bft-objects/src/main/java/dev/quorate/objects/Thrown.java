@@ -30,6 +30,9 @@ final class Thrown {
     private final Constructor<? extends Exception> constructor;
     private final boolean hasMessage;
 
+    /** Takes the message and the fields; null if there is none. */
+    private final Constructor<? extends Exception> fromMessage;
+
     /** The declared classes that are more specific. */
     private final List<Class<? extends Exception>> subclasses;
 
@@ -50,7 +53,7 @@ final class Thrown {
         Class<?>[] withMessage =
                 Stream.concat(Stream.of(String.class), Arrays.stream(ofFields)).toArray(Class<?>[]::new);
         Constructor<? extends Exception> fromFields = constructor(type, ofFields);
-        Constructor<? extends Exception> fromMessage = constructor(type, withMessage);
+        this.fromMessage = constructor(type, withMessage);
         this.hasMessage = fromMessage != null && (fields.isEmpty() || fromFields == null);
         this.constructor = hasMessage ? fromMessage : fromFields;
         if (constructor == null) {
@@ -117,8 +120,12 @@ final class Thrown {
     }
 
     private Exception create(String message, List<Object> values) {
+        return create(constructor, message, values);
+    }
+
+    private Exception create(Constructor<? extends Exception> constructor, String message, List<Object> values) {
         List<Object> arguments = new ArrayList<>(values);
-        if (hasMessage) {
+        if (constructor.getParameterCount() > values.size()) {
             arguments.add(0, message);
         }
         try {
@@ -144,12 +151,25 @@ final class Thrown {
             MESSAGE.write(Messages.of(exception), out);
         }
         for (int i = 0; i < fields.size(); i++) {
-            try {
-                codecs.get(i).write(fields.get(i).get(exception), out);
-            } catch (IllegalAccessException e) {
-                throw new IllegalStateException(fields.get(i) + " was opened", e);
-            }
+            codecs.get(i).write(StateField.get(fields.get(i), exception), out);
         }
+    }
+
+    /**
+     * A constructor whose parameters have the types of the fields may take the message instead. Then the message follows the fields,
+     * where earlier clients ignore it.
+     */
+    void writeLostMessage(Throwable exception, CodedOutputStream out) throws IOException {
+        List<Object> values = valuesOf(exception);
+        boolean mayTakeMessage =
+                !hasMessage && fromMessage != null && fields.get(0).getType() == String.class;
+        if (mayTakeMessage && !valuesOf(create(null, values)).contains(values.get(0))) {
+            MESSAGE.write(Messages.of(exception), out);
+        }
+    }
+
+    private List<Object> valuesOf(Throwable exception) {
+        return fields.stream().map(field -> StateField.get(field, exception)).toList();
     }
 
     Exception read(Codec.Source in) throws IOException {
@@ -158,7 +178,29 @@ final class Thrown {
         for (Codec<Object> codec : codecs) {
             values.add(codec.read(in));
         }
-        return create(message, values);
+        boolean hasLostMessage = fromMessage != null && !in.in().isAtEnd();
+        return withFields(
+                hasLostMessage ? fromMessage : constructor, hasLostMessage ? MESSAGE.read(in) : message, values);
+    }
+
+    /** A constructor is found by its types, so it may take fields of one type in another order. A first attempt shows that order. */
+    private Exception withFields(Constructor<? extends Exception> chosen, String message, List<Object> values) {
+        Exception made = create(chosen, message, values);
+        List<Object> landed = valuesOf(made);
+        if (!landed.equals(values) && landed.containsAll(values)) {
+            List<Object> reordered = values.stream()
+                    .map(value -> values.get(landed.indexOf(value)))
+                    .toList();
+            made = create(chosen, message, reordered);
+        }
+        for (int i = 0; i < fields.size(); i++) {
+            try {
+                fields.get(i).set(made, values.get(i));
+            } catch (IllegalAccessException e) {
+                throw new IllegalStateException(fields.get(i) + " was opened", e);
+            }
+        }
+        return made;
     }
 
     private static final Codec<String> MESSAGE = Codecs.of(String.class);

@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
 import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
@@ -223,10 +224,10 @@ class PlainFieldsTest {
         }
     }
 
-    /** Orders reads, as a cluster does by default, and restores the object before each call if asked to. */
+    /** Orders reads, as a cluster at level 1 does, and restores the object before each call if asked to. */
     private static Supplier<Visits> visits(boolean restores) {
         ObjectService service = ObjectService.of(Visits.class, Careless::new);
-        Visits visits = ObjectClient.of(Visits.class, LocalClient.of(service));
+        Visits visits = ObjectClient.of(Visits.class, LocalClient.of(service, CallRules.FIRST));
         return () -> {
             if (restores) {
                 TwoReplicas.restore(service, TwoReplicas.state(service));
@@ -237,7 +238,7 @@ class PlainFieldsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theChangesOfAnOrderedReadAreKeptUnlessItThrows(boolean restores) {
+    void belowLevelThreeTheChangesOfAnOrderedReadAreKeptUnlessItThrows(boolean restores) {
         Supplier<Visits> visits = visits(restores);
         assertThat(visits.get().count("home")).isEqualTo(11);
         assertThatThrownBy(() -> visits.get().count("")).isInstanceOf(InvocationException.class);

@@ -3,6 +3,7 @@ package dev.quorate.operator;
 import dev.quorate.core.HostNames;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.operator.backup.BackupCommand;
+import dev.quorate.operator.backup.RecoverCommand;
 import dev.quorate.operator.backup.RestoreCommand;
 import dev.quorate.operator.backup.SeedCommand;
 import dev.quorate.operator.backup.VerifyBackupCommand;
@@ -82,6 +83,7 @@ import picocli.CommandLine.Spec;
             BackupCommand.class,
             VerifyBackupCommand.class,
             RestoreCommand.class,
+            RecoverCommand.class,
             SeedCommand.class
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -108,12 +110,15 @@ public final class OperatorCommand implements Runnable {
      * Runs one command for a program that knows its service, and returns the exit code. The program needs no picocli.
      *
      * @param name of the program, for help and error messages
-     * @param service makes the service in its initial state, which {@code restore} needs
+     * @param service makes the service in its initial state, which {@code restore} and {@code recover} need
      */
     public static int execute(String name, Supplier<? extends ReplicatedService> service, String... args) {
         IFactory factory = new IFactory() {
             @Override
             public <K> K create(Class<K> type) throws Exception {
+                if (type == RecoverCommand.class) {
+                    return type.cast(new RecoverCommand(service));
+                }
                 return type == RestoreCommand.class
                         ? type.cast(new RestoreCommand(service))
                         : CommandLine.defaultFactory().create(type);
@@ -144,11 +149,14 @@ public final class OperatorCommand implements Runnable {
     }
 
     /**
-     * The same for a program that knows its service, which {@code restore} needs.
+     * The same for a program that knows its service, which {@code restore} and {@code recover} need.
      *
      * @param service makes the service in its initial state
      */
     public static CommandLine addTo(CommandLine program, Supplier<? extends ReplicatedService> service) {
+        if (!program.getSubcommands().containsKey("recover")) {
+            program.addSubcommand(new RecoverCommand(service));
+        }
         return addTo(program.addSubcommand(new RestoreCommand(service)));
     }
 

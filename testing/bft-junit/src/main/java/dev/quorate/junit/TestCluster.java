@@ -210,11 +210,36 @@ public final class TestCluster
      * one until the test {@linkplain ClusterChange#raiseServiceVersion raises the version}.
      */
     public void upgradeInTurn(Supplier<? extends ReplicatedService> code) {
+        upgradeInTurn(code, () -> {});
+    }
+
+    /**
+     * The same with calls between the steps, while old and new code run side by side. It fails as soon as the replicas refuse each
+     * other, or come to different results or states.
+     *
+     * @param calls run after each replica's restart
+     */
+    public void upgradeInTurn(Supplier<? extends ReplicatedService> code, Runnable calls) {
         parts().replicas.use(Objects.requireNonNull(code));
+        awaitCaughtUp();
         for (ClusterConfig.ReplicaInfo replica : config().replicas()) {
-            awaitCaughtUp();
             restart(replica.number());
+            requireInStep(replica.number());
+            calls.run();
+            requireInStep(replica.number());
         }
+    }
+
+    private void requireInStep(int upgraded) {
+        await("replica " + upgraded + " to work with the others", () -> {
+            for (Replica replica : replicas()) {
+                replica.status().trouble().ifPresent(trouble -> {
+                    throw new AssertionError("The new code of replica " + upgraded + " cannot run beside the old code. "
+                            + replica.id() + ": " + trouble);
+                });
+            }
+            return replica(upgraded).status().health().isReady();
+        });
         awaitCaughtUp();
     }
 

@@ -1,6 +1,8 @@
 package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.AgreedValues;
+import dev.quorate.core.CallRules;
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
@@ -24,15 +26,19 @@ import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -74,6 +80,7 @@ public final class Execution {
     private final History history;
     private final UnstableResults unstable;
     private final CheckpointRequests checkpointRequests;
+    private final CallRules rules;
 
     private final Deque<InService> inService = new ArrayDeque<>();
     /** How many requests of the first batch in the queue have their results. */
@@ -93,6 +100,9 @@ public final class Execution {
 
     /** Whether the service may have dropped batches, because its map is damaged. */
     private boolean abandoned;
+
+    /** Only a replay outside of a replica refuses requests. */
+    private BiPredicate<ClientId, SequenceNumber> isRefused = (client, at) -> false;
 
     public Execution(
             Window window,
@@ -117,6 +127,12 @@ public final class Execution {
         this.history = new History(limits.get(Limit.HISTORY_BYTES));
         this.unstable = new UnstableResults(limits);
         this.checkpointRequests = new CheckpointRequests(window, epochEnd.config());
+        this.rules = CallRules.of(epochEnd.config());
+    }
+
+    /** From now on, the requests of these clients at these positions have no effect, because administrators have decided so. */
+    public void refuse(BiPredicate<ClientId, SequenceNumber> requests) {
+        isRefused = requests;
     }
 
     /** What was executed last. */
@@ -193,17 +209,22 @@ public final class Execution {
         NavigableMap<Integer, Result> answered = new TreeMap<>();
         List<Operation> operations = new ArrayList<>();
         AgreedValues agreed = agree(batch.values());
+        int index = 0; // Refused calls count, so that the others keep their random numbers.
         batch.ofReplica().ifPresent(ordered -> execute(ordered, at));
         for (Request request : batch.requests()) {
             RequestId id = request.id();
             switch (sessions.schedule(id, at)) {
                 case EXECUTE -> {
-                    if (!request.isForService()) {
+                    if (isRefused.test(id.client(), at)) {
+                        answered.put(fresh.size(), refusal());
+                    } else if (!request.isForService()) {
                         answered.put(fresh.size(), answer(request, at));
                     } else {
                         checkpointRequests.onOperation(at);
-                        operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size()));
+                        operations.add(
+                                new Operation(id.client(), at, request.operation(), agreed, index).withRules(rules));
                     }
+                    index += request.isForService() ? 1 : 0;
                     fresh.add(request);
                     pool.settle(id, sessions.scheduled(id));
                     if (id.number() == 1) {
@@ -226,6 +247,11 @@ public final class Execution {
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
         effects.add(new Effect.Execute(at, operations, epochEnd.migrationAt(at)));
+    }
+
+    private Result refusal() {
+        byte[] reason = "The administrators have refused this call".getBytes(StandardCharsets.UTF_8);
+        return Result.refused(Bytes.wrap(Arrays.copyOf(reason, Math.min(reason.length, rules.maxResultBytes()))));
     }
 
     /** Executes a request that is for the replica itself. */
@@ -280,6 +306,9 @@ public final class Execution {
             inService.remove();
             completed = 0;
             executed = event.sequenceNumber();
+        }
+        if (event.isMigrationUndone()) {
+            epochEnd.giveUpChange();
         }
         sessions.complete(executed, requests, results);
         for (int i = 0; i < requests.size(); i++) {

@@ -27,7 +27,7 @@ import java.util.TreeSet;
  */
 public final class ReplayCheck {
     /** The digest of no results. In a record, it voids all earlier records. */
-    private static final Digest NONE = Digest.sha256();
+    public static final Digest NONE = Digest.sha256();
 
     private final ReplicaId self;
     private final Sealer sealer;
@@ -53,6 +53,12 @@ public final class ReplayCheck {
     /** The record that voids all earlier ones of a replica. */
     public static Results voiding(ReplicaId replica, SequenceNumber at) {
         return new Results(replica, at, NONE);
+    }
+
+    /** The digest of a batch's results after one more. It begins as {@link #NONE}. */
+    public static Digest extend(Digest earlier, Result next) {
+        byte[] outcome = {(byte) next.outcome().code()};
+        return Digest.sha256(earlier.toArray(), outcome, next.value().unsafeArray());
     }
 
     /** A record of an earlier run, in the order of the log. */
@@ -85,8 +91,7 @@ public final class ReplayCheck {
         Set<Digest> unmet = expected.getOrDefault(at, new TreeSet<>());
         boolean isRecorded = false;
         for (Result result : results) {
-            byte[] outcome = {(byte) result.outcome().code()};
-            digest = Digest.sha256(digest.toArray(), outcome, result.value().unsafeArray());
+            digest = extend(digest, result);
             isRecorded = unmet.remove(digest);
         }
         if (!unmet.isEmpty()) {

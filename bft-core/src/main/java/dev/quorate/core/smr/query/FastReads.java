@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Effect;
@@ -16,6 +17,7 @@ import dev.quorate.core.smr.request.Replies;
 import dev.quorate.core.wire.Verified;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -23,12 +25,13 @@ import java.util.function.Supplier;
 /**
  * Reads that are not ordered (Castro and Liskov 1999, section 5.1; Berger, Reiser and Bessani 2021): the service reads
  * in the last state that it executed, and a stamp says which state that was. The client compares. A replica that may
- * not answer says so at once, and the client need not wait for it.
+ * not answer says so at once, and the client need not wait for it. From level 3 on, a read that is sent again does not run again.
  *
  * <p>Bounds: {@code W_c} reads under way for each client, and {@link Limits#readBytes()} for all. A client may use as
  * many bytes as it leaves free, so that there is always some left for the next.
  */
 final class FastReads {
+    private static final int REMEMBERED = 1024;
     private final boolean enabled;
     private final int readsPerClient;
     private final Replies replies;
@@ -39,10 +42,17 @@ final class FastReads {
     /** The sizes of each client's reads, in the order in which the service gets them. */
     private final Map<ClientId, Deque<Long>> underWay = new TreeMap<>();
 
+    /** Whether it recognises a read that is sent again. */
+    private final boolean remembers;
+
+    /** The latest reads, the oldest first, and whether each is still under way. */
+    private final Map<RequestId, Boolean> latest = new LinkedHashMap<>();
+
     private long bytes;
 
     FastReads(ClusterConfig config, Replies replies, Execution execution, Effects effects, Supplier<Mode> mode) {
         this.enabled = config.fastReads();
+        this.remembers = config.versions().has(Versions.Feature.REPEATED_READS);
         this.readsPerClient = config.limits().get(Limit.REQUESTS_PER_SESSION);
         this.maxBytes = config.limits().readBytes();
         this.replies = replies;
@@ -55,12 +65,24 @@ final class FastReads {
         Read read = received.message();
         if (!enabled) {
             effects.reject(RejectionReason.NOT_PERMITTED, received);
-        } else if (!mayAnswer()) {
+        } else if (latest.getOrDefault(read.id(), false)) {
+            effects.reject(RejectionReason.DUPLICATE, received);
+        } else if (!mayAnswer() || latest.containsKey(read.id())) {
             refuse(read.id());
         } else if (!begin(read.client(), (long) received.frame().length() + Limits.REQUEST_OVERHEAD)) {
             effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
         } else {
             effects.add(new Effect.Read(read.id(), read.operation()));
+            remember(read.id());
+        }
+    }
+
+    private void remember(RequestId read) {
+        if (remembers) {
+            latest.put(read, true);
+        }
+        if (latest.size() > REMEMBERED) {
+            latest.remove(latest.keySet().iterator().next());
         }
     }
 
@@ -88,6 +110,7 @@ final class FastReads {
     /** The service has read. Meanwhile the replica may have found out that its state is wrong or old. */
     void onDone(Event.ReadDone done) {
         end(done.read().client());
+        latest.replace(done.read(), false);
         if (mayAnswer()) {
             replies.read(done.read(), done.stamp(), done.result());
         } else {

@@ -12,6 +12,7 @@ import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.monitor.ReplicaEndpoint;
+import dev.quorate.operator.backup.RecoverCommand;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.operator.cli.FingerprintArgument;
@@ -29,6 +30,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -75,6 +78,14 @@ final class ReplicaCommand implements Callable<Integer> {
     private boolean acceptChangedResults;
 
     @Option(
+            names = "--recover",
+            arity = "1..*",
+            paramLabel = "FILE",
+            description =
+                    "First carry out the administrators' decision: name the backups and the signed files of 'recover'.")
+    private List<Path> recovery = List.of();
+
+    @Option(
             names = "--bootstrap",
             description = "This replica never ran before, although replica-ID.new, which says so, is not there.")
     private boolean bootstrap;
@@ -98,6 +109,9 @@ final class ReplicaCommand implements Callable<Integer> {
         KvFolder folder = new KvFolder(choice.path());
         if (fingerprint != null) {
             JoinCommand.join(spec, folder.path(), fingerprint);
+        }
+        if (!recovery.isEmpty()) {
+            RecoverCommand.carryOut(spec, folder.path(), recovery);
         }
         ClusterConfig config = folder.config();
         int id = choice.id();

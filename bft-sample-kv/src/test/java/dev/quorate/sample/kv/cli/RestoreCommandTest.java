@@ -94,7 +94,7 @@ class RestoreCommandTest {
         assertThat(said).contains("up to position " + KEYS);
         ClusterConfig config = folder("new").config();
         assertThat(config.clusterId()).isNotEqualTo(folder("old").config().clusterId());
-        assertThat(config.limits()).isEqualTo(LIMITS);
+        assertThat(config.limits()).isEqualTo(folder("old").config().limits());
         LocalCluster.delete(folder("new").storeDirectory(1)); // It fetches the state instead.
         for (int number = 0; number < config.n(); number++) {
             start("new", number);

@@ -85,7 +85,7 @@ public final class Grammar {
         }
         return switch (type) {
             case REQUEST -> request();
-            case READ, FETCH_PROOF, FETCH_BACKUP, WATCH, COMPLAINT, INSPECT, INSPECTION ->
+            case READ, FETCH_PROOF, FETCH_BACKUP, WATCH, COMPLAINT, CROSS_CHECK, INSPECT, INSPECTION ->
                 choices.pick(parts.known(type, Message.class));
             case MIN_PAST -> minBft.past();
             default -> parts.seal(message(type));
@@ -130,8 +130,16 @@ public final class Grammar {
                         choices.pick(proposals.requests()).message().id(),
                         LIE);
             case WATCH_REPLY -> watchReply();
-            case REQUEST, READ, FETCH_PROOF, FETCH_BACKUP, WATCH, COMPLAINT, INSPECT, INSPECTION, MIN_PAST ->
-                throw new IllegalArgumentException(type + " is passed on, not sealed");
+            case REQUEST,
+                    READ,
+                    FETCH_PROOF,
+                    FETCH_BACKUP,
+                    WATCH,
+                    COMPLAINT,
+                    CROSS_CHECK,
+                    INSPECT,
+                    INSPECTION,
+                    MIN_PAST -> throw new IllegalArgumentException(type + " is passed on, not sealed");
         };
     }
 

@@ -40,6 +40,7 @@ final class GrammarTest {
             MessageType.FETCH_BACKUP,
             MessageType.WATCH,
             MessageType.COMPLAINT,
+            MessageType.CROSS_CHECK,
             MessageType.INSPECT,
             MessageType.INSPECTION);
 

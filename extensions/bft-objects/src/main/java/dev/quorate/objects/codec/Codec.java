@@ -4,7 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
@@ -32,8 +32,13 @@ public interface Codec<T> extends Decoder<T> {
      *
      * @param in the bytes
      * @param isForeign whether they come from a client, which may be hostile; else this cluster wrote them
+     * @param isLimited whether values are refused that take more than linear time to read or to use
      */
-    record Source(CodedInputStream in, boolean isForeign) {}
+    record Source(CodedInputStream in, boolean isForeign, boolean isLimited) {
+        public Source(CodedInputStream in, boolean isForeign) {
+            this(in, isForeign, false);
+        }
+    }
 
     /** The bytes of a value. */
     default byte[] encode(T value) {
@@ -48,13 +53,33 @@ public interface Codec<T> extends Decoder<T> {
 
     /** The bytes that {@code writing} writes. */
     static byte[] bytesOf(Writing writing) {
+        return bytesOf(writing, Integer.MAX_VALUE - 1);
+    }
+
+    /** The same, but cut off after one byte more than {@code most}, so that a value that is too long takes no more memory. */
+    static byte[] bytesOf(Writing writing, int most) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
+        CodedOutputStream out = CodedOutputStream.newInstance(
+                new OutputStream() {
+                    @Override
+                    public void write(int one) throws IOException {
+                        write(new byte[] {(byte) one}, 0, 1);
+                    }
+
+                    @Override
+                    public void write(byte[] some, int offset, int length) throws IOException {
+                        bytes.write(some, offset, Math.min(length, most + 1 - bytes.size()));
+                        if (bytes.size() > most) {
+                            throw new IOException("too long");
+                        }
+                    }
+                },
+                256);
         try {
             writing.writeTo(out);
             out.flush();
         } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
+            // It is too long, as its length shows.
         }
         return bytes.toByteArray();
     }

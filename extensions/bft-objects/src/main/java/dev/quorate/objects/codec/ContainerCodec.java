@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -87,6 +89,9 @@ final class ContainerCodec<C, E> implements Codec<C> {
         List<E> all = new ArrayList<>();
         for (int left = in.in().readUInt32(); left > 0; left--) {
             all.add(elements.read(in)); // Each takes at least a byte of what there is.
+        }
+        if (in.isLimited() && (value instanceof HashSet || value instanceof HashMap)) {
+            Collisions.requireFew(all);
         }
         if (in.isForeign()) {
             for (E each : all) {

@@ -15,10 +15,10 @@ import java.util.function.IntConsumer;
  */
 public final class Evolution {
     /** For replicas: refuses to discard anything that is not declared as dropped. */
-    public static final Evolution STRICT = new Evolution(true, count -> {});
+    public static final Evolution STRICT = new Evolution(true, false, count -> {});
 
     /** For clients, which may be older than the writer: skips unknown components, and fails only at a value that it cannot make. */
-    public static final Evolution LENIENT = new Evolution(false, count -> {});
+    public static final Evolution LENIENT = new Evolution(false, false, count -> {});
 
     private static final List<String> PRIMITIVE_INTEGERS = List.of("byte", "short", "int", "long");
     private static final List<String> BOXED_INTEGERS = List.of("Byte", "Short", "Integer", "Long");
@@ -26,18 +26,21 @@ public final class Evolution {
     private static final int MAX_DEFAULTS = 250_000;
 
     private final boolean isStrict;
+    /** Whether only {@link PlainConstructors} may give defaults. */
+    private final boolean checksConstructors;
     /** Called before each record is made, with the number of its components that get defaults. */
     private final IntConsumer onDefaults;
 
-    private Evolution(boolean isStrict, IntConsumer onDefaults) {
+    private Evolution(boolean isStrict, boolean checksConstructors, IntConsumer onDefaults) {
+        this.checksConstructors = checksConstructors;
         this.isStrict = isStrict;
         this.onDefaults = onDefaults;
     }
 
     /** Like {@link #STRICT}, for the arguments of one call. It limits defaults, which take memory but none of the client's bytes. */
-    public static Evolution forOneCall() {
+    public static Evolution forOneCall(boolean checksConstructors) {
         int[] total = {0};
-        return new Evolution(true, count -> {
+        return new Evolution(true, checksConstructors, count -> {
             total[0] += count;
             if (total[0] > MAX_DEFAULTS) {
                 throw new UnfitException("its records need more than " + MAX_DEFAULTS
@@ -205,7 +208,7 @@ public final class Evolution {
         for (int i = 0; i < written.parts().size(); i++) {
             decoders.add(component(written.labels().get(i), written.parts().get(i), codec));
         }
-        RecordMaker maker = new RecordMaker(codec, written.labels());
+        RecordMaker maker = new RecordMaker(codec, written.labels(), checksConstructors);
         int defaults = (int) codec.names().stream()
                 .filter(name -> !written.labels().contains(name))
                 .count();

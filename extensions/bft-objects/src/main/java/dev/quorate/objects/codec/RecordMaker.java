@@ -19,13 +19,17 @@ final class RecordMaker {
     /** For each parameter, which of the written components it takes; -1 for an empty {@code Optional}. */
     private final int[] sources;
 
-    /** @param written the names of the other version's components */
-    RecordMaker(RecordCodec<?> codec, List<String> written) {
+    /**
+     * @param written the names of the other version's components
+     * @param isChosenByClient whether a client has said which components there are
+     */
+    RecordMaker(RecordCodec<?> codec, List<String> written, boolean isChosenByClient) {
         this.codec = codec;
         this.written = written;
         List<RecordComponent> all = List.of(codec.type().getRecordComponents());
         List<RecordComponent> taken =
                 all.stream().filter(each -> written.contains(Names.of(each))).toList();
+
         if (constructor(codec.type(), taken).isEmpty()) {
             taken = all.stream()
                     .filter(each -> written.contains(Names.of(each)) || each.getType() == Optional.class)
@@ -34,6 +38,11 @@ final class RecordMaker {
         List<RecordComponent> lacking = new ArrayList<>(all);
         lacking.removeAll(taken);
         this.constructor = constructor(codec.type(), taken).orElseThrow(() -> noDefault(codec.type(), lacking));
+        if (isChosenByClient && taken.size() < all.size() && !PlainConstructors.mayGiveDefaults(constructor)) {
+            throw new UnfitException(
+                    "the constructor of " + codec.type().getSimpleName() + " with " + taken.size()
+                            + " parameters may give each replica other defaults. If it is deterministic, mark it with @Defaults. Otherwise the client has to send all components");
+        }
         this.sources =
                 taken.stream().mapToInt(each -> written.indexOf(Names.of(each))).toArray();
     }

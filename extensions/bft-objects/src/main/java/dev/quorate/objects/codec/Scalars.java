@@ -23,6 +23,11 @@ final class Scalars {
     /** An exponent beyond it, in what a client sends, would make a number of gigabytes in the first addition. */
     private static final int MAX_FOREIGN_SCALE = 1_000;
 
+    /** Dividing and printing take quadratic time. These allow about 1 200 and 9 800 digits. */
+    private static final int MAX_DECIMAL_BYTES = 512;
+
+    private static final int MAX_INTEGER_BYTES = 4096;
+
     private static final List<String> WORDS = List.of("a", "b", "c");
     private static final long SAMPLE_SECONDS = 1_800_000_000;
 
@@ -82,7 +87,7 @@ final class Scalars {
         add(
                 BigInteger.class,
                 (v, out) -> out.writeByteArrayNoTag(v.toByteArray()),
-                in -> new BigInteger(in.in().readByteArray()),
+                in -> readInteger(in, MAX_INTEGER_BYTES),
                 random -> BigInteger.valueOf(few(random)));
         add(BigDecimal.class, Scalars::writeDecimal, Scalars::readDecimal, random -> BigDecimal.valueOf(few(random)));
         add(
@@ -217,7 +222,16 @@ final class Scalars {
         if (in.isForeign() && (scale < -MAX_FOREIGN_SCALE || scale > MAX_FOREIGN_SCALE)) {
             throw new IllegalArgumentException("a number with scale " + scale);
         }
-        return new BigDecimal(new BigInteger(in.in().readByteArray()), scale);
+        return new BigDecimal(readInteger(in, MAX_DECIMAL_BYTES), scale);
+    }
+
+    private static BigInteger readInteger(Codec.Source in, int mostBytes) throws IOException {
+        byte[] bytes = in.in().readByteArray();
+        if (in.isLimited() && bytes.length > mostBytes) {
+            throw new UnfitException(
+                    "a number has " + bytes.length + " bytes, but at most " + mostBytes + " are allowed");
+        }
+        return new BigInteger(bytes);
     }
 
     private static void writeInstant(Instant value, CodedOutputStream out) throws IOException {

@@ -59,7 +59,8 @@ public final class Toolbox {
         return ObjectService.of(ToolboxCalls.class, move::newBook)
                 .and(Leases.class, agreed -> new LeaseBook(agreed, move))
                 .and(Maps.class, () -> new MapBook(move))
-                .and(dev.quorate.objects.tools.legacy.Counters.class, () -> new CounterBook(move));
+                .and(dev.quorate.objects.tools.legacy.Counters.class, () -> new CounterBook(move))
+                .withSetting("the ToolboxRules", rules.inWords());
     }
 
     /**

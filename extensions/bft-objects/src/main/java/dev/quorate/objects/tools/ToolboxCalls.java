@@ -1,6 +1,7 @@
 package dev.quorate.objects.tools;
 
 import dev.quorate.objects.ReadOnly;
+import dev.quorate.objects.codec.KeptIfTooLarge;
 import dev.quorate.objects.tools.Access.Grant;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,6 +75,7 @@ interface ToolboxCalls {
     // --- leases
 
     /** Asks for a lease, or asks again. If the lease is held, it lasts from now on. */
+    @KeptIfTooLarge
     Turn ask(Use use, UUID ticket, Wish wish) throws Refusal;
 
     /** Returns false if the lease has run out. */

@@ -4,10 +4,13 @@ import dev.quorate.core.ClientId;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -97,6 +100,14 @@ public final class ToolboxRules {
         Map<K, V> more = new HashMap<>(map);
         more.put(key, value);
         return Map.copyOf(more);
+    }
+
+    /** Equal for equal rules, in every process. */
+    String inWords() {
+        Map<String, Set<Integer>> sorted = new TreeMap<>();
+        teams.forEach((prefix, team) -> sorted.put(prefix, new TreeSet<>(team)));
+        return List.of(isUpgrade, new TreeSet<>(administrators), sorted, quota, new TreeMap<>(quotas))
+                .toString();
     }
 
     boolean isUpgrade() {

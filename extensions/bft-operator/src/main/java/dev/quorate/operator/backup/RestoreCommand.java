@@ -1,6 +1,7 @@
 package dev.quorate.operator.backup;
 
 import dev.quorate.core.Card;
+import dev.quorate.core.ChangedResultsException;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -98,6 +100,9 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--up-to", paramLabel = "POSITION", description = "Give up the batches after this position.")
     private Long upTo;
 
+    @Mixin
+    private ChangesOption consent;
+
     /** Takes the service from the {@link Program}. */
     public RestoreCommand() {
         this.service = Optional.empty();
@@ -121,6 +126,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     ? Restore.of(files, old.orElseThrow(), progress.throttled())
                     : Restore.of(files, fingerprint, progress.throttled());
             Optional.ofNullable(upTo).map(SequenceNumber::new).ifPresent(restore::upTo);
+            restore.acceptChanges(consent.accepted());
             successors.forEach((id, name) -> restore.replaceClient(new ClientId(id), clientKey(loaded, name)));
             if (loaded.isEmpty()) {
                 restore.oldConfig()
@@ -138,6 +144,10 @@ public final class RestoreCommand implements Callable<Integer> {
             explain(outcome, restore.oldConfig(), loaded);
             InitCommand.warnIfNoFaultIsTolerated(spec, outcome.config());
             return 0;
+        } catch (ChangedResultsException e) {
+            progress.end();
+            ChangesOption.list(e.changes(), spec.commandLine().getOut());
+            throw ChangesOption.missing(e.changes());
         } finally {
             progress.end();
         }
@@ -205,6 +215,9 @@ public final class RestoreCommand implements Callable<Integer> {
         out.printf(
                 "Restored the data up to position %d into %s.%n",
                 outcome.position().value(), path);
+        if (!consent.accepted().isEmpty()) {
+            out.printf("You have accepted other results at the positions %s.%n", consent.accepted());
+        }
         if (upTo == null) {
             out.printf(
                     "It has every acknowledged write if the cluster last had %d replicas, and the backups were read from %d"

@@ -1,8 +1,10 @@
 package dev.quorate.operator.change;
 
+import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Decision;
 import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
@@ -10,8 +12,11 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A change that goes from one administrator to the next, and collects their signatures. */
 public record ChangeFile(Path path) {
@@ -33,6 +38,30 @@ public record ChangeFile(Path path) {
         } catch (IllegalArgumentException e) {
             throw CliException.mistake(path + " is not a change of a cluster's configuration", e);
         }
+    }
+
+    /** The decision in this file; empty if it holds something else. */
+    public Optional<Decision> decision() throws IOException {
+        try {
+            return Files.isRegularFile(path) ? Decision.in(read()) : Optional.empty();
+        } catch (CliException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Says what a decision does, and returns the next configuration. */
+    public static ClusterConfig describe(Decision decision, ClusterConfig inForce, PrintWriter out) {
+        ClusterConfig next = decision.next(inForce);
+        out.println("The decision ends " + inForce.epoch() + ", and executes its log again up to position "
+                + decision.terms().upTo().orElseThrow().value() + ".");
+        decision.terms().refusals().forEach(calls -> out.println("  the calls " + calls + " are refused"));
+        Stream.concat(ChangeText.lines(inForce, next).stream(), ChangeText.newKeys(inForce, next).stream())
+                .forEach(line -> out.println("  " + Text.escape(line)));
+        if (!decision.changes().isEmpty()) {
+            out.println("  results change at the positions " + decision.changes());
+        }
+        out.println("Fingerprint: " + decision.fingerprint());
+        return next;
     }
 
     /** What the change leads to. Compared with an older configuration, it could hide that it undoes a later change. */

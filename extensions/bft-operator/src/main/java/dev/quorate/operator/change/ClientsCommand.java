@@ -64,11 +64,19 @@ public final class ClientsCommand implements Callable<Integer> {
                         "The public part of its key, if '${ROOT-COMMAND-NAME} keys new' made that on its machine.")
         private Bytes key;
 
+        @Option(
+                names = "--readmit",
+                description = "N was revoked. Give it its id again, and so all that the service keeps for it.")
+        private boolean readmit;
+
         @Mixin
         private Admission admission;
 
         @Override
         public Integer call() throws IOException, InterruptedException {
+            if (readmit && numbers.isEmpty()) {
+                throw CliException.mistake("--readmit needs the number of the client");
+            }
             if (admission.hasCard()) {
                 if (key != null || !numbers.isEmpty()) {
                     throw CliException.mistake("--card does not go with --key or a number");
@@ -84,8 +92,13 @@ public final class ClientsCommand implements Callable<Integer> {
                     if (pending.inForce().clientNumbered(number).isPresent()) {
                         throw CliException.mistake("there is a client " + number + " already");
                     }
+                    if (!readmit && pending.inForce().revokedClients().contains(number)) {
+                        throw CliException.mistake(
+                                "client " + number
+                                        + " was revoked, and the service may still keep data for it. Leave out the number for a new client, or add --readmit for the same one");
+                    }
                     pending.change()
-                            .addClient(
+                            .readmitClient(
                                     new ClientId(number),
                                     pending.newKey(pending.folder().clientKey(number), key));
                 }

@@ -49,11 +49,7 @@ record PendingChange(
      * @param avoidsFiles whether to skip the numbers of key files in the folder, which revoked clients may have left
      */
     int newClientNumber(boolean avoidsFiles) throws IOException {
-        int number = inForce.clients().stream()
-                        .mapToInt(client -> client.id().value())
-                        .max()
-                        .orElse(-1)
-                + 1;
+        int number = inForce.nextClientId().value();
         while (avoidsFiles && PrivateFiles.exists(folder.clientKey(number))) {
             number++;
         }

@@ -3,6 +3,7 @@ package dev.quorate.operator.change;
 import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Decision;
 import dev.quorate.core.Identity;
 import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Bytes;
@@ -40,7 +41,10 @@ public final class SignCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DIR", description = "The folder with cluster.yaml and your keys.")
     private Path path;
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "The change; the signatures are added to it.")
+    @Parameters(
+            index = "1",
+            paramLabel = "FILE",
+            description = "The change or the decision; the signatures are added to it.")
     private Path file;
 
     @Option(names = "--dry-run", description = "Show what the change does, and do not sign it.")
@@ -71,10 +75,10 @@ public final class SignCommand implements Callable<Integer> {
         folder.keep(inForce);
         ChangeFile waiting = new ChangeFile(file);
         SignedChange change = waiting.read();
-        ClusterConfig next = waiting.next(change, inForce);
         PrintWriter out = spec.commandLine().getOut();
-        new ChangePreflight(inForce, next).say(out);
-        ChangeText.newKeys(inForce, next).forEach(out::println);
+        ClusterConfig next = Decision.in(change)
+                .map(decision -> ChangeFile.describe(decision, inForce, out))
+                .orElseGet(() -> describe(waiting.next(change, inForce), inForce, out));
         new Enrolments(path).reportChange(spec, inForce, next);
         if (dryRun) {
             return 0;
@@ -88,6 +92,12 @@ public final class SignCommand implements Callable<Integer> {
                     file, more.signatures().size(), SignedChange.needed(inForce));
         }
         return 0;
+    }
+
+    private static ClusterConfig describe(ClusterConfig next, ClusterConfig inForce, PrintWriter out) {
+        new ChangePreflight(inForce, next).say(out);
+        ChangeText.newKeys(inForce, next).forEach(out::println);
+        return next;
     }
 
     private SignedChange sign(SignedChange change, ClusterConfig inForce, ClusterFolder folder) throws IOException {

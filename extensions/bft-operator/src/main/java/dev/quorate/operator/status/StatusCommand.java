@@ -2,15 +2,22 @@ package dev.quorate.operator.status;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.Trouble;
+import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.StatusProbe;
+import dev.quorate.operator.cli.Text;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,6 +42,7 @@ import picocli.CommandLine.Spec;
             "The exit code is 1 if the cluster is unavailable: less than a quorum of its replicas is ready."
         })
 public final class StatusCommand implements Callable<Integer> {
+    private static final int MAX_HALT_BYTES = 1 << 20;
     private static final Set<ReplicaHealth> PASSING = Set.of(ReplicaHealth.STARTING, ReplicaHealth.CATCHING_UP);
 
     @Spec
@@ -67,6 +75,13 @@ public final class StatusCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(StatusTable.heading(config));
         StatusTable.lines(config, answers).forEach(out::println);
+        for (ReplicaInfo replica : config.replicas()) {
+            Path halt = new ClusterFolder(key.path()).haltFile(replica.number());
+            if (!answers.containsKey(replica.id()) && Files.isReadable(halt)) {
+                out.println("replica " + replica.number() + " has stopped: "
+                        + Text.escape(TextFiles.read(halt, MAX_HALT_BYTES).strip()) + ". " + Trouble.ADVICE);
+            }
+        }
         ClusterHealth health = ClusterHealth.of(config, answers);
         long voting = answers.values().stream()
                 .filter(status -> status.rejoining().isEmpty())

@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.Trouble;
 import dev.quorate.operator.cli.DurabilityName;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,9 @@ final class StatusTable {
                 lines.add("replica " + replica.number() + " is not ready: " + found.description());
             }
         }
+        answers.forEach((id, status) -> status.trouble()
+                .ifPresent(trouble ->
+                        lines.add("replica " + number(config, id) + ": " + trouble + ". " + Trouble.ADVICE)));
         lines.addAll(accusations(config, answers));
         return lines;
     }

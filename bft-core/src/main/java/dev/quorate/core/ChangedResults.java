@@ -1,0 +1,44 @@
+package dev.quorate.core;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The results that a replay of the log changes or gives up, and that clients may have been told. A replica records one digest for each
+ * batch, so a position stands for all its calls.
+ *
+ * @param calls at each such position; none if the position is not executed again
+ */
+public record ChangedResults(NavigableMap<SequenceNumber, List<NamedCall>> calls) {
+    public ChangedResults {
+        calls = Collections.unmodifiableNavigableMap(new TreeMap<>(calls));
+    }
+
+    public NumberRanges positions() {
+        return NumberRanges.NONE.with(calls.keySet().stream().mapToLong(SequenceNumber::value));
+    }
+
+    /** One line for each position. */
+    public List<String> lines() {
+        return calls.entrySet().stream()
+                .map(batch -> "position " + batch.getKey().value() + ": " + inWords(batch.getValue()))
+                .toList();
+    }
+
+    private static String inWords(List<NamedCall> batch) {
+        Map<String, Long> counted = batch.stream()
+                .collect(Collectors.groupingBy(
+                        call -> (call.method().isEmpty() ? "a call" : call.method()) + " by " + call.client(),
+                        LinkedHashMap::new,
+                        Collectors.counting()));
+        String all = counted.entrySet().stream()
+                .map(same -> same.getKey() + (same.getValue() == 1 ? "" : " (" + same.getValue() + " times)"))
+                .collect(Collectors.joining(", "));
+        return batch.isEmpty() ? "its calls are not executed" : (batch.size() == 1 ? "" : "one or more of ") + all;
+    }
+}

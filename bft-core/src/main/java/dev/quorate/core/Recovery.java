@@ -1,0 +1,191 @@
+package dev.quorate.core;
+
+import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.backup.BackupSet;
+import dev.quorate.core.backup.Reexecution;
+import dev.quorate.core.backup.Trust;
+import dev.quorate.core.runtime.DecisionCell;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The way out for a cluster whose replicas halt, hang or disagree. Each party stops its replica, and reads its store into a backup.
+ * From the same backups, terms and service, all parties get the same {@link Decision}:
+ *
+ * <pre>{@code
+ * try (Recovery recovery = Recovery.of(folder, backups, new Ledger(), step -> {})) {
+ *     Decision decision = recovery.propose(terms);
+ *     recovery.changes().lines().forEach(System.out::println);
+ *     recovery.carryOut(decision.with(decision.signed().signedBy(folder.config(), administrators)));
+ * }
+ * }</pre>
+ *
+ * <p>The cluster goes on in its next epoch once a quorum of replicas has carried out the decision and was started. It keeps its id, its
+ * keys and its sessions, so clients notice only a pause. For one thread, except {@link #runningCall}.
+ */
+public final class Recovery implements Closeable {
+
+    private final ClusterConfig inForce;
+    private final BackupSet backups;
+    private final List<Integer> replicas;
+    private final Reexecution log;
+
+    /** Null until the log has been executed. */
+    private Decision reached;
+
+    private Recovery(ClusterConfig inForce, BackupSet backups, List<Integer> replicas, Reexecution log) {
+
+        this.inForce = inForce;
+        this.backups = backups;
+        this.replicas = replicas;
+        this.log = log;
+    }
+
+    /**
+     * Reads and verifies the backups. The folder needs room for a copy of the state until this is closed.
+     *
+     * @param folder has the current {@code cluster.yaml}. Its replicas must be stopped
+     * @param service in its initial state, and not to be used afterwards
+     * @param progress gets a line for people after each small step, on the caller's thread
+     * @throws InvalidBackupException if a file is cut short, damaged, or not proven by that configuration
+     */
+    public static Recovery of(
+            ClusterFolder folder, List<Path> backups, ReplicatedService service, Consumer<String> progress)
+            throws IOException {
+        ClusterConfig inForce = folder.config();
+        BackupSet merged =
+                BackupSet.read(backups, Trust.in(inForce).withUsigOf(folder.path()), Optional.of(inForce), progress);
+        if (!merged.config().fingerprint().equals(inForce.fingerprint())) {
+            throw new ConfigException("the backups are of " + merged.config().epoch() + ", and " + folder.configFile()
+                    + " is of " + inForce.epoch() + ": use the current cluster.yaml, and new backups of the stores");
+        }
+        List<Integer> replicas = new ArrayList<>();
+        for (int number : folder.numbersOfKeys(Card.Role.REPLICA)) {
+            if (inForce.replicaNumbered(number).isPresent() && PrivateFiles.exists(folder.storeDirectory(number))) {
+                replicas.add(number);
+            }
+        }
+        return new Recovery(inForce, merged, replicas, new Reexecution(folder, merged, service, progress));
+    }
+
+    /**
+     * Executes the log, and returns the decision, which nobody has signed. Changes no store. Call either this or {@link #check}, once.
+     *
+     * @throws ConfigException if a store in the folder has more than the backups
+     */
+    public Decision propose(Decision.Terms terms) throws IOException {
+        return execute(terms, Optional.empty());
+    }
+
+    /**
+     * Executes the log as another party's decision says. Changes no store.
+     *
+     * @throws ConfigException if that gives another state or other results, or if a store in the folder has more than the backups
+     */
+    public void check(Decision given) throws IOException {
+        given.next(inForce);
+        if (!execute(given.terms(), Optional.of(given)).fingerprint().equals(given.fingerprint())) {
+            throw new ConfigException(
+                    "executing the log here does not give the "
+                            + (reached.state().equals(given.state()) ? "changed results" : "state")
+                            + " that the decision names. Use the same backups, settings and code as the party that made it. If you do, the service is still not deterministic");
+        }
+    }
+
+    private Decision execute(Decision.Terms terms, Optional<Decision> given) throws IOException {
+        if (reached != null) {
+            throw new IllegalStateException("a recovery executes the log once");
+        }
+        for (int replica : replicas) {
+            log.requireCovered(replica);
+        }
+        SequenceNumber last = backups.last(terms.upTo());
+        ClusterConfig next = next(log.run(last, terms::refuses), terms.revoked());
+        // The parties' files may differ in addresses, and their releases in comments.
+        Bytes configuration = given.filter(
+                        decision -> decision.next(inForce).fingerprint().equals(next.fingerprint()))
+                .map(Decision::configuration)
+                .orElseGet(() -> SignedChange.of(inForce, next, List.of()).configuration());
+        DecisionCell end = log.endWith(next.epoch(), configuration);
+        reached = Decision.of(
+                inForce.epoch(),
+                new Decision.Terms(terms.refusals(), terms.revoked(), Optional.of(last)),
+                changes().positions(),
+                end.end(),
+                end.root(),
+                configuration);
+        return reached;
+    }
+
+    /** A change that the log has ordered takes effect with the decision. A renewal does not: its replica rejoins again. */
+    private ClusterConfig next(ClusterConfig afterLog, NumberRanges revoked) {
+        boolean isChanged = afterLog.epoch().number() > inForce.epoch().number();
+        ClusterConfig base =
+                isChanged ? afterLog.toBuilder().epoch(inForce.epoch()).build() : inForce;
+        NumberRanges known = NumberRanges.NONE.with(Stream.concat(inForce.clients().stream(), base.clients().stream())
+                .mapToLong(client -> client.id().value()));
+        if (!known.containsAll(revoked)) {
+            throw new ConfigException("the cluster does not have all of the clients " + revoked);
+        }
+        try {
+            ClusterChange change = ClusterChange.of(base);
+            base.clients().stream()
+                    .map(ClientInfo::id)
+                    .filter(id -> revoked.contains(id.value()))
+                    .forEach(change::removeClient);
+            return change.next();
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+    }
+
+    /** The results that the decision changes, once the log has been executed. */
+    public ChangedResults changes() {
+        return log.changes();
+    }
+
+    /** The call that the service is executing, for a program that shows where it hangs. On any thread. */
+    public Optional<NamedCall> runningCall() {
+        return log.runningCall();
+    }
+
+    /**
+     * Puts the decided state into the stores in the folder. Their replicas never again take part in this epoch, and accept no other
+     * decision for it. If this is interrupted, repeat it.
+     *
+     * @param decision the one that was proposed or checked, with the administrators' signatures
+     * @return the numbers of these replicas, without those that have lost their memory
+     * @throws ConfigException if a signature is missing or wrong
+     */
+    public List<Integer> carryOut(Decision decision) throws IOException {
+        if (reached == null || !reached.fingerprint().equals(decision.fingerprint())) {
+            throw new IllegalStateException("propose or check this decision first");
+        }
+        try {
+            decision.signed().requireSignatures(inForce);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("the decision is not valid: " + e.getMessage(), e);
+        }
+        List<Integer> bound = new ArrayList<>();
+        for (int replica : replicas) {
+            if (log.carryOut(replica)) {
+                bound.add(replica);
+            }
+        }
+        return bound;
+    }
+
+    /** Deletes the copy of the state. */
+    @Override
+    public void close() throws IOException {
+        log.close();
+    }
+}

@@ -1,0 +1,239 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.NamedCall;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Trouble;
+import dev.quorate.core.Versions;
+import dev.quorate.core.message.CrossCheck;
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.service.CallLog;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares this replica's service with those of its peers, in one epoch. A peer with other declarations is not listened to, so it
+ * cannot help to acknowledge anything. A difference in results or writes is only named: checkpoints decide what follows from it.
+ * Any <i>f</i> peers may lie, so a trouble needs more of them. For the rounds, unless a method says otherwise.
+ */
+final class CrossChecks {
+    private static final Logger LOG = LoggerFactory.getLogger(CrossChecks.class);
+
+    private final ClusterConfig config;
+    private final ReplicaCore core;
+    private final boolean isInForce;
+
+    /** For the checksum of each name of a declaration: that name, and the checksum of the text. */
+    private final Map<Integer, Map.Entry<String, Integer>> declarations = new TreeMap<>();
+
+    /** The peers that declare something else, each with the name of that. */
+    private final Map<ReplicaId, String> strangers = new TreeMap<>();
+
+    /** The peers whose service has done something else after the stable checkpoint. */
+    private final Map<ReplicaId, Difference> differences = new TreeMap<>();
+
+    /** A liar could change its declarations for ever, so the log names each peer once. */
+    private final Set<ReplicaId> warned = new TreeSet<>();
+
+    private Optional<Trouble> stall = Optional.empty();
+    private SequenceNumber logged = SequenceNumber.ZERO;
+    private volatile Optional<Trouble> trouble = Optional.empty();
+
+    /**
+     * Where a peer differs first.
+     *
+     * @param isExact whether the peer has sent the checksums that show the call and the key
+     */
+    private record Difference(SequenceNumber at, boolean isExact, Optional<NamedCall> call, Optional<Bytes> key) {}
+
+    CrossChecks(ClusterConfig config, ReplicaCore core) {
+        this.config = config;
+        this.core = core;
+        this.isInForce = config.versions().has(Versions.Feature.CROSS_CHECKS);
+        new TreeMap<>(core.service().declarations(config.versions().service()))
+                .entrySet().stream()
+                        .limit(CrossCheck.MAX_DECLARATIONS)
+                        .forEach(each -> declarations.put(
+                                checksum(each.getKey()), Map.entry(each.getKey(), checksum(each.getValue()))));
+    }
+
+    private static int checksum(String text) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(text.getBytes(StandardCharsets.UTF_8));
+        return (int) checksum.getValue();
+    }
+
+    // --- sending
+
+    /** The first frame for a new channel to a peer; empty if there is nothing to declare. On any thread. */
+    Optional<Bytes> greeting() {
+        return isInForce && !declarations.isEmpty()
+                ? Optional.of(message(new TreeMap<>(), SequenceNumber.ZERO).frame())
+                : Optional.empty();
+    }
+
+    /** Tells each peer what the service has done since the stable checkpoint. */
+    void send(Network network, SequenceNumber stable) {
+        NavigableMap<SequenceNumber, CallLog.Entry> own = core.service().calls().after(stable);
+        for (ReplicaInfo peer : config.replicas()) {
+            if (isInForce && !peer.id().equals(core.id())) {
+                Difference known = differences.get(peer.id());
+                network.send(peer.id(), message(own, known == null ? SequenceNumber.ZERO : known.at()));
+            }
+        }
+        judge(stable);
+    }
+
+    private Verified<CrossCheck> message(NavigableMap<SequenceNumber, CallLog.Entry> own, SequenceNumber differing) {
+        Optional<CallLog.Entry> detail = Optional.ofNullable(own.get(differing));
+        return core.sealer()
+                .seal(new CrossCheck(
+                        core.id(),
+                        declarations.entrySet().stream()
+                                .flatMap(each ->
+                                        Stream.of(each.getKey(), each.getValue().getValue()))
+                                .toList(),
+                        own.isEmpty() ? SequenceNumber.ZERO : own.firstKey(),
+                        own.values().stream().map(CallLog.Entry::checksum).toList(),
+                        detail.isPresent() ? differing : SequenceNumber.ZERO,
+                        detail.map(CallLog.Entry::calls).orElse(List.of()),
+                        detail.map(CallLog.Entry::writes).orElse(List.of())));
+    }
+
+    // --- receiving
+
+    /** Whether the protocol gets what comes over the channel of this peer. */
+    boolean listensTo(ReplicaId peer) {
+        return !strangers.containsKey(peer);
+    }
+
+    void onReceived(CrossCheck theirs, SequenceNumber stable) {
+        if (!isInForce) {
+            return;
+        }
+        ReplicaId peer = theirs.replica();
+        Optional<String> name = differingDeclaration(theirs.declarations());
+        if (name.isEmpty()) {
+            strangers.remove(peer);
+        } else if (strangers.put(peer, name.get()) == null && warned.add(peer)) {
+            LOG.error(
+                    "{} does not work with {}, because their services have other settings or types: {}. Start both with the same ones. {}",
+                    core.id(),
+                    peer,
+                    name.get(),
+                    Trouble.ADVICE);
+        }
+        differences.compute(
+                peer,
+                (same, before) -> firstDifference(theirs, core.service().calls().after(stable))
+                        .orElse(null));
+        judge(stable);
+    }
+
+    private Optional<String> differingDeclaration(List<Integer> theirs) {
+        for (int i = 0; i < theirs.size(); i += 2) {
+            Map.Entry<String, Integer> own = declarations.get(theirs.get(i));
+            if (own != null && !own.getValue().equals(theirs.get(i + 1))) {
+                return Optional.of(own.getKey());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Difference> firstDifference(
+            CrossCheck theirs, NavigableMap<SequenceNumber, CallLog.Entry> own) {
+        for (int i = 0; i < theirs.batches().size(); i++) {
+            SequenceNumber at = theirs.first().plus(i);
+            CallLog.Entry batch = own.get(at);
+            if (batch != null && batch.checksum() != theirs.batches().get(i)) {
+                return Optional.of(
+                        at.equals(theirs.differing())
+                                ? new Difference(
+                                        at,
+                                        true,
+                                        firstMismatch(batch.calls(), theirs.calls())
+                                                .map(index -> batch.call(at, index)),
+                                        firstMismatch(batch.writes(), theirs.writes())
+                                                .map(batch::key))
+                                : new Difference(at, false, Optional.empty(), Optional.empty()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Integer> firstMismatch(List<Integer> own, List<Integer> theirs) {
+        return IntStream.range(0, own.size())
+                .filter(i -> i >= theirs.size() || !own.get(i).equals(theirs.get(i)))
+                .boxed()
+                .findFirst();
+    }
+
+    /** Fields that are not in the map show their differences only in a checkpoint. */
+    void onStall(Notice.CheckpointsStall notice) {
+        stall = Optional.of(Trouble.at(Trouble.Kind.STATES_DIFFER, notice.sequenceNumber()))
+                .filter(found -> notice.differing().size() > config.f());
+    }
+
+    // --- judging
+
+    /** On any thread. */
+    Optional<Trouble> trouble() {
+        return trouble;
+    }
+
+    private void judge(SequenceNumber stable) {
+        differences.values().removeIf(difference -> !difference.at().isAfter(stable));
+        stall = stall.filter(found -> found.position().isAfter(stable));
+        // The first f may be lies.
+        Optional<Difference> split = differences.values().stream()
+                .sorted(Comparator.comparing(Difference::at)
+                        .thenComparing(Difference::isExact, Comparator.reverseOrder()))
+                .skip(config.f())
+                .findFirst();
+        split.filter(found -> found.isExact() && found.at().isAfter(logged)).ifPresent(this::log);
+        trouble = strangers.values().stream()
+                .skip(config.f())
+                .findFirst()
+                .map(name -> new Trouble(Trouble.Kind.DECLARATIONS_DIFFER, SequenceNumber.ZERO, Optional.empty(), name))
+                .or(() -> split.map(CrossChecks::troubleOf))
+                .or(() -> stall);
+    }
+
+    private static Trouble troubleOf(Difference split) {
+        return new Trouble(Trouble.Kind.SPLIT, split.at(), split.call(), "");
+    }
+
+    /** Only the log has the key, because any client may ask for a status. */
+    private void log(Difference split) {
+        logged = split.at();
+        LOG.error(
+                "{}: {}{}. These peers differ: {}. {}",
+                core.id(),
+                troubleOf(split),
+                split.key().map(key -> ", at the key " + inWords(key)).orElse(""),
+                differences.keySet(),
+                Trouble.ADVICE);
+    }
+
+    private static String inWords(Bytes key) {
+        return key.toHex() + " ('" + new String(key.toArray(), StandardCharsets.ISO_8859_1).replaceAll("[^ -~]", ".")
+                + "')";
+    }
+}

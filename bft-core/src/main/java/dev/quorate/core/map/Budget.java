@@ -1,0 +1,61 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+
+/**
+ * What one call has read and rewritten of the map. The counts follow from the call and the tree alone, not from caches or from what
+ * was stored when, so every replica stops a call at the same step. Once it is exceeded, every further step fails, too: a service
+ * cannot go on by catching the exception. For one thread.
+ */
+final class Budget {
+    private final Limits limits;
+    private final Thread caller = Thread.currentThread();
+    private long reads;
+    private long readBytes;
+    private long nodeBytes;
+
+    /** Null while the call is within its budget. */
+    private String excess;
+
+    Budget(Limits limits) {
+        this.limits = limits;
+    }
+
+    static Budget unlimited() {
+        return new Budget(Limits.defaults());
+    }
+
+    boolean isOfThisThread() {
+        return caller == Thread.currentThread();
+    }
+
+    /** Counts a lookup or an entry of a range. */
+    void onRead(int bytes) {
+        reads++;
+        readBytes += bytes;
+        require(reads, Limit.MAX_CALL_READS, "reads more than ", " entries");
+        require(readBytes, Limit.MAX_CALL_READ_BYTES, "reads more than ", " bytes");
+    }
+
+    /** Counts nodes that the call has copied for the first time. */
+    void onCopied(long bytes) {
+        nodeBytes += bytes;
+        require(nodeBytes, Limit.MAX_CALL_NODE_BYTES, "rewrites more than ", " bytes of the map");
+    }
+
+    private void require(long used, Limit limit, String verb, String unit) {
+        int most = limits.get(limit);
+        if (excess == null && most > 0 && used > most) {
+            excess = "The call " + verb + most + unit
+                    + ", and has changed nothing. Split it into smaller calls, or raise " + limit.configName();
+        }
+        requireKept();
+    }
+
+    void requireKept() {
+        if (excess != null) {
+            throw new Transaction.LimitException(excess);
+        }
+    }
+}

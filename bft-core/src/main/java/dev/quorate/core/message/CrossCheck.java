@@ -1,0 +1,57 @@
+package dev.quorate.core.message;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * CROSS-CHECK: checksums of what a replica's service declares and has done, from level 3 on. The drivers exchange it to find
+ * mistakes. No protocol sees it, and a lie in it costs only the liar's votes.
+ *
+ * @param declarations for each, the checksum of its name and then that of its text
+ * @param first the position of the first of {@code batches}
+ * @param batches one checksum for each position
+ * @param differing the first position at which the sender has seen the receiver differ; 0 if there is none
+ * @param calls one checksum for each of the first calls at that position
+ * @param writes the same for the first writes there
+ */
+public record CrossCheck(
+        ReplicaId replica,
+        List<Integer> declarations,
+        SequenceNumber first,
+        List<Integer> batches,
+        SequenceNumber differing,
+        List<Integer> calls,
+        List<Integer> writes)
+        implements ReplicaMessage {
+    /** The length of the longest list. */
+    public static final int MAX_NUMBERS = 1024;
+
+    /** So many fit into the smallest frame, which nothing overtakes. */
+    public static final int MAX_DECLARATIONS = 256;
+
+    /** Four lists, whose numbers take up to five bytes. */
+    public static final int MAX_BYTES = 4 * 5 * MAX_NUMBERS;
+
+    public CrossCheck {
+        if (declarations.size() % 2 != 0
+                || Stream.of(declarations, batches, calls, writes).anyMatch(list -> list.size() > MAX_NUMBERS)) {
+            throw new IllegalArgumentException("too many checksums, or a name without a text");
+        }
+        declarations = List.copyOf(declarations);
+        batches = List.copyOf(batches);
+        calls = List.copyOf(calls);
+        writes = List.copyOf(writes);
+    }
+
+    @Override
+    public MessageType type() {
+        return MessageType.CROSS_CHECK;
+    }
+
+    @Override
+    public <R> R accept(MessageVisitor<R> visitor) {
+        return visitor.visit(this);
+    }
+}

@@ -1,0 +1,170 @@
+package dev.quorate.core.driver;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.StateView;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Trouble;
+import dev.quorate.core.Versions;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.runtime.ReplicaSetup;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** Four replicas whose services differ, on the transport in memory. */
+class CrossChecksTest {
+    private final TestCluster keys = TestCluster.of(
+            Protocol.PBFT,
+            4,
+            1,
+            Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8));
+    private final ClusterConfig config = keys.config().withVersions(Versions.newest());
+    private final MemoryCluster cluster = new MemoryCluster();
+    private final List<ReplicaDriver> replicas = new ArrayList<>();
+    private final List<ClientEffect> outcomes = new ArrayList<>();
+    private ClientDriver client;
+    private long tickets;
+
+    /** Stores its flaw where the operation says, and always returns the same. */
+    private static final class Flawed extends MapService {
+        private final byte flaw;
+        private final Map<String, String> declarations;
+        private byte field;
+
+        private Flawed(int flaw, Map<String, String> declarations) {
+            this.flaw = (byte) flaw;
+            this.declarations = declarations;
+        }
+
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) {
+            state.put(
+                    operation.bytes(),
+                    Bytes.wrap(new byte[] {operation.asString().equals("entry") ? flaw : 0}));
+            field += operation.asString().equals("field") ? flaw : 0;
+            return new byte[0];
+        }
+
+        @Override
+        public Optional<String> methodOf(Operation operation) {
+            return Optional.of(operation.asString());
+        }
+
+        @Override
+        public Map<String, String> declarations(int version) {
+            return declarations;
+        }
+
+        @Override
+        protected StateView freezeFields() {
+            byte frozen = field;
+            return out -> out.write(frozen);
+        }
+
+        @Override
+        protected void restoreFields(SnapshotReader in) throws IOException {
+            field = in.readByte();
+        }
+    }
+
+    private void start(IntFunction<ReplicatedService> services) throws IOException {
+        for (int id = 0; id < 4; id++) {
+            replicas.add(cluster.start(new ReplicaSetup(
+                    config,
+                    keys.replica(id),
+                    services.apply(id),
+                    ReplicaObserver.NONE,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    true)));
+        }
+        client = cluster.connect(config, keys.client(0), outcomes::add);
+        compare();
+    }
+
+    private void call(String... operations) {
+        for (String operation : operations) {
+            client.handle(new ClientEvent.Invoke(++tickets, Bytes.wrap(operation.getBytes(UTF_8))));
+            cluster.run(Duration.ofMillis(5));
+        }
+    }
+
+    /** The first round finds the batch, and the second one the call. */
+    private List<String> compare() {
+        for (int round = 0; round < 2; round++) {
+            replicas.forEach(ReplicaDriver::crossCheck);
+            cluster.run(Duration.ofMillis(5));
+        }
+        return replicas.stream()
+                .map(replica ->
+                        replica.recentStatus().trouble().map(Trouble::toString).orElse(""))
+                .toList();
+    }
+
+    @Test
+    void aSplitIsNamedAtItsFirstCallBeforeAnyCheckpoint() throws IOException {
+        start(id -> new Flawed(id / 2, Map.of()));
+        call("fine", "entry", "entry");
+
+        assertThat(compare())
+                .allSatisfy(
+                        trouble -> assertThat(trouble).endsWith("first in a call of entry by client 0 at position 2"));
+    }
+
+    @Test
+    void oneReplicaThatDiffersTroublesOnlyItselfUntilItIsRepaired() throws IOException {
+        start(id -> new Flawed(id / 3, Map.of()));
+        call("entry");
+        assertThat(compare()).map(String::isEmpty).containsExactly(true, true, true, false);
+
+        call("fine", "fine", "fine");
+        assertThat(compare()).containsOnly("");
+    }
+
+    @Test
+    void aDifferenceOutsideTheMapIsNamedByItsCheckpoint() throws IOException {
+        start(id -> new Flawed(id / 2, Map.of()));
+        call("field", "a", "b", "c", "d", "e", "f", "g");
+        cluster.run(Duration.ofSeconds(3));
+
+        assertThat(compare()).allSatisfy(trouble -> assertThat(trouble).endsWith("at the checkpoint at position 4"));
+    }
+
+    @Test
+    void replicasWithOtherSettingsAcknowledgeNothing() throws IOException {
+        start(id -> new Flawed(0, Map.of("quota", "size " + id / 2)));
+        call("fine");
+        cluster.run(Duration.ofSeconds(1));
+
+        assertThat(outcomes).isEmpty();
+        assertThat(compare()).allSatisfy(trouble -> assertThat(trouble).endsWith("other settings or types: quota"));
+    }
+
+    @Test
+    void aNameThatOnlySomeDeclareDoesNotCount() throws IOException {
+        start(id -> new Flawed(0, id < 2 ? Map.of("new", "collection") : Map.of()));
+        call("fine");
+
+        assertThat(outcomes).singleElement().isInstanceOf(ClientEffect.Complete.class);
+    }
+}

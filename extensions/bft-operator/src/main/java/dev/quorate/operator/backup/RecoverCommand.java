@@ -1,0 +1,296 @@
+package dev.quorate.operator.backup;
+
+import dev.quorate.core.ChangedResults;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Decision;
+import dev.quorate.core.NamedCall;
+import dev.quorate.core.NumberRanges;
+import dev.quorate.core.Recovery;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SignedChange;
+import dev.quorate.crypto.DurableWrite;
+import dev.quorate.operator.change.ChangeFile;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.Progress;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code recover}. */
+@Command(
+        name = "recover",
+        description = {
+            "End a halt, a hang or a split: execute the log again, with this program's service and without the refused calls.",
+            "Stop all replicas, and exchange the files of 'backup --stores' first. This command lists the results that change, and signs the decision with the administrators' keys in DIR.",
+            "Once FILE has enough signatures, it carries out the decision for the replicas in DIR. Then start them."
+        })
+public final class RecoverCommand implements Callable<Integer> {
+    private static final long SLOW_CALL_SECONDS = 5;
+
+    private final Optional<Supplier<? extends ReplicatedService>> service;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "Your folder of the cluster.")
+    private Path path;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "The backups of all stores, and the decisions that other administrators have signed.")
+    private List<Path> files;
+
+    @Option(
+            names = "--refuse",
+            paramLabel = "CLIENT@POSITION",
+            split = ",",
+            converter = Calls.class,
+            description = "Refuse a client's calls at a position, as in 3@17, or at several, as in 3@17-20 and 3@17-.")
+    private List<Decision.Refusal> refusals = List.of();
+
+    @Option(
+            names = "--revoke",
+            paramLabel = "CLIENTS",
+            converter = ChangesOption.Numbers.class,
+            description = "Revoke these clients, as in 3 or 3,5.")
+    private NumberRanges revoked = NumberRanges.NONE;
+
+    @Option(names = "--up-to", paramLabel = "POSITION", description = "Give up the batches after this position.")
+    private Long upTo;
+
+    @Mixin
+    private ChangesOption consent;
+
+    @Option(names = "--dry-run", description = "Say what would happen, and neither sign nor change anything.")
+    private boolean dryRun;
+
+    private Progress progress;
+
+    /** Reads what {@code --refuse} names. */
+    static final class Calls implements ITypeConverter<Decision.Refusal> {
+        @Override
+        public Decision.Refusal convert(String text) {
+            try {
+                return Decision.Refusal.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
+    /** Takes the service from the {@link Program}. */
+    public RecoverCommand() {
+        this.service = Optional.empty();
+    }
+
+    public RecoverCommand(Supplier<? extends ReplicatedService> service) {
+        this.service = Optional.of(service);
+    }
+
+    /** Carries out a decision for the replicas in a folder, and signs nothing. For a command that starts a replica next. */
+    public static void carryOut(CommandSpec spec, Path folder, List<Path> files) throws IOException {
+        RecoverCommand command = new RecoverCommand();
+        command.spec = spec;
+        command.path = folder;
+        Inbox inbox = Inbox.of(files);
+        ClusterConfig inForce = Program.of(spec).config(folder);
+        Decision given = inbox.decision().orElseThrow(() -> CliException.mistake("name the signed decisions, too"));
+        if (inForce.epoch().begin().equals(given.end())
+                && inForce.epoch().state().equals(given.state())) {
+            return; // It is in force, and a supervisor has repeated the command.
+        } else if (!isComplete(given, inForce)) {
+            throw CliException.mistake(
+                    signatures(given, inForce) + ": name the files of the other administrators, too");
+        }
+        try (Recovery recovery = command.open(inbox)) {
+            command.execute(recovery, inbox, inForce);
+            recovery.carryOut(given);
+        }
+    }
+
+    /** The files that the parties have exchanged. */
+    private record Inbox(List<Path> backups, Optional<Decision> decision) {
+        static Inbox of(List<Path> files) throws IOException {
+            List<Path> backups = new ArrayList<>();
+            Optional<Decision> all = Optional.empty();
+            for (Path file : files) {
+                Optional<Decision> one = new ChangeFile(file).decision();
+                if (one.isEmpty()) {
+                    backups.add(file);
+                } else if (all.isEmpty()) {
+                    all = one;
+                } else if (all.get().fingerprint().equals(one.get().fingerprint())) {
+                    all = Optional.of(all.get().with(one.get().signed()));
+                } else {
+                    throw CliException.mistake(
+                            file
+                                    + " holds another decision than the files before it. Agree on one, and let the other administrators name its file");
+                }
+            }
+            return new Inbox(backups, all);
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (upTo != null && upTo < 0) {
+            throw CliException.mistake("positions are never negative");
+        }
+        ClusterConfig inForce = Program.of(spec).config(path);
+        Inbox inbox = Inbox.of(files);
+        inbox.decision().ifPresent(given -> given.next(inForce));
+        try (Recovery recovery = open(inbox)) {
+            Decision decision = execute(recovery, inbox, inForce);
+            if (dryRun) {
+                return 0;
+            }
+            if (!isComplete(decision, inForce)) {
+                decision = sign(decision, inForce, recovery.changes());
+            }
+            if (isComplete(decision, inForce)) {
+                explain(recovery.carryOut(decision));
+            } else {
+                spec.commandLine()
+                        .getOut()
+                        .printf(
+                                "No store has been changed yet: %s. Run this command again with the other administrators' files.%n",
+                                signatures(decision, inForce));
+            }
+            return 0;
+        }
+    }
+
+    private Recovery open(Inbox inbox) throws IOException {
+        ReplicatedService code = service.isPresent()
+                ? service.get().get()
+                : Program.of(spec)
+                        .service(path)
+                        .orElseThrow(
+                                () -> CliException.mistake(
+                                        "a recovery executes operations, but this program has no service: add the commands to your own with OperatorCommand.addTo(program, service)"));
+        progress = new Progress(spec);
+        try {
+            return Recovery.of(new ClusterFolder(path), inbox.backups(), code, progress.throttled());
+        } finally {
+            progress.end();
+        }
+    }
+
+    /** Executes the log, and says what the decision does. */
+    private Decision execute(Recovery recovery, Inbox inbox, ClusterConfig inForce) throws IOException {
+        Decision.Terms terms =
+                new Decision.Terms(refusals, revoked, Optional.ofNullable(upTo).map(SequenceNumber::new));
+        inbox.decision().ifPresent(given -> requireSame(terms, given.terms()));
+        ScheduledExecutorService watch = watchForHangs(recovery);
+        Decision decision;
+        try {
+            if (inbox.decision().isPresent()) {
+                decision = inbox.decision().get();
+                recovery.check(decision);
+            } else {
+                decision = recovery.propose(terms);
+            }
+        } finally {
+            watch.shutdownNow();
+            progress.end();
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        ChangeFile.describe(decision, inForce, out);
+        ChangesOption.list(recovery.changes(), out);
+        if (inbox.backups().size() < inForce.n()) {
+            out.println("Only the backups of all " + inForce.n() + " stores are sure to record every result.");
+        }
+        return decision;
+    }
+
+    private static void requireSame(Decision.Terms typed, Decision.Terms signed) {
+        boolean isSame = typed.refusals().equals(signed.refusals())
+                && typed.revoked().equals(signed.revoked())
+                && (typed.upTo().isEmpty() || typed.upTo().equals(signed.upTo()));
+        if (!typed.equals(Decision.Terms.NONE) && !isSame) {
+            throw CliException.mistake("the options differ from the decision in the files: leave out one or the other");
+        }
+    }
+
+    private ScheduledExecutorService watchForHangs(Recovery recovery) {
+        ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
+        AtomicReference<Optional<NamedCall>> before = new AtomicReference<>(Optional.empty());
+        var unused = watch.scheduleWithFixedDelay(
+                () -> {
+                    Optional<NamedCall> now = recovery.runningCall();
+                    if (now.isPresent() && now.equals(before.getAndSet(now))) {
+                        spec.commandLine()
+                                .getErr()
+                                .printf(
+                                        "The service is still in %s. If that does not end, press Ctrl-C, and add --refuse %d@%d%n",
+                                        now.get(),
+                                        now.get().client().value(),
+                                        now.get().position().value());
+                    }
+                },
+                1,
+                SLOW_CALL_SECONDS,
+                TimeUnit.SECONDS);
+        return watch;
+    }
+
+    private Decision sign(Decision decision, ClusterConfig inForce, ChangedResults changes) throws IOException {
+        if (!consent.accepted().containsAll(changes.positions())) {
+            throw ChangesOption.missing(changes);
+        }
+        SignedChange own = decision.signed().signedBy(inForce, new ClusterFolder(path).signers(inForce));
+        Decision signed = decision.with(own);
+        // Each administrator's file has another name, so that all fit into one folder.
+        String signer = own.signatures().isEmpty()
+                ? "unsigned"
+                : "admin-" + own.signatures().firstKey();
+        Path file = path.resolve("epoch-" + inForce.epoch().number() + "-" + signer + ".decision");
+        DurableWrite.FOLDER_FILE.replace(file, signed.signed().encode().toArray());
+        spec.commandLine().getOut().println("Wrote " + Text.quote(file) + ". Send it to all parties.");
+        return signed;
+    }
+
+    private static boolean isComplete(Decision decision, ClusterConfig inForce) {
+        return decision.signed().signatures().size() >= SignedChange.needed(inForce);
+    }
+
+    private static String signatures(Decision decision, ClusterConfig inForce) {
+        return "the decision has " + decision.signed().signatures().size() + " of the " + SignedChange.needed(inForce)
+                + " signatures that it needs";
+    }
+
+    private void explain(List<Integer> replicas) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (replicas.isEmpty()) {
+            out.println(
+                    "The decision is complete. This folder has no intact store, so the other parties have to carry it out.");
+            return;
+        }
+        out.println("The decision is carried out. The cluster goes on once a quorum of replicas has done this. Start:");
+        replicas.forEach(number ->
+                out.println("  " + Program.of(spec).startCommand(path, number).orElse("replica " + number)));
+    }
+}
