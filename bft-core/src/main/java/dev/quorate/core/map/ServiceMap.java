@@ -15,6 +15,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.Versions;
+import dev.quorate.core.legacy.EarlierCalls;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -80,6 +81,7 @@ public final class ServiceMap {
     private final BooleanSupplier isInUse;
     private volatile MapStore store = MapStore.inMemory();
     private RestoreCheck restoreCheck = state -> {};
+    private Optional<EarlierCalls.Watcher> earlierCalls = Optional.empty();
     private Tree tree = Tree.empty(store::load);
 
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
@@ -253,6 +255,15 @@ public final class ServiceMap {
     /** Sets a check that runs when both the fields and the entries are restored. To be called before the replica starts. */
     public void checkRestoredWith(RestoreCheck check) {
         restoreCheck = check;
+    }
+
+    /** Sets what finds the calls of an earlier release that would now have another effect. To be called before the replica starts. */
+    public void watchEarlierCallsWith(EarlierCalls.Watcher watcher) {
+        earlierCalls = Optional.of(watcher);
+    }
+
+    public Optional<EarlierCalls.Watcher> earlierCalls() {
+        return earlierCalls;
     }
 
     /** From now on the map lives in this store. To be called before the replica starts. */

@@ -13,6 +13,7 @@ import dev.quorate.core.wire.Drafts;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 
 /** What a stopped replica's store holds, in the terms of the protocol. Nothing in it is verified. */
@@ -44,6 +45,11 @@ public final class StoredReplica {
                 .map(LogEntry.Logged::bytes)
                 .filter(record -> !Drafts.isDraft(record))
                 .toList();
+    }
+
+    /** Reads all undamaged states onto the heap. */
+    public NavigableMap<SequenceNumber, StateImage> states() {
+        return StoredImages.read(contents.snapshots());
     }
 
     /** Reads the state at {@code at} onto the heap; empty unless the store has it with this root, and undamaged. */

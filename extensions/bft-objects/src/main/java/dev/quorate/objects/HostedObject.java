@@ -18,11 +18,11 @@ import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** One object of an {@link ObjectService}: calls its methods, and writes and restores its state. */
 final class HostedObject {
-    private static final System.Logger LOG = System.getLogger(ObjectService.class.getName());
 
     private final Class<?> type;
     private final Supplier<?> objects;
@@ -35,7 +35,8 @@ final class HostedObject {
     /** Whether a guard, a watch rule or an ordered read was among them. Then a fast read looks for changes, too, which takes its time. */
     private boolean hasCheckedRights;
 
-    private boolean hasWarned;
+    /** Null unless a log is being rehearsed. */
+    private List<String> earlierCalls;
 
     /** @param objects makes a new one in its initial state */
     HostedObject(Class<?> type, Supplier<?> objects, Tables tables) {
@@ -192,6 +193,10 @@ final class HostedObject {
     /** Takes the plain fields as the last good state, or rolls back and throws if they could not be restored. */
     private void keep(Call call) {
         try {
+            report(
+                    call,
+                    () -> state.sharesParts(),
+                    "put a collection or an array into two places, which now get two copies");
             keep();
         } catch (RuntimeException | Error e) {
             undo(call);
@@ -214,21 +219,22 @@ final class HostedObject {
         }
     }
 
-    /**
-     * Undoes changes that commit 58424897 would have kept. A service cannot tell its logged calls from new ones, and keeping the
-     * changes of both would let any client bypass the rollback. So this only warns.
-     */
     private void undo(Call call) {
-        if (call.hasFirstFormat() && !hasWarned) {
-            hasWarned = true;
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "A failed call of " + call.signature() + " from an earlier client changed fields, and was undone."
-                            + " If it is from the log of commit 58424897, which kept such changes, the state now differs"
-                            + " from the acknowledged one: see 'Upgrading from commit 58424897' in"
-                            + " docs/guides/objects.md");
-        }
+        report(call, () -> true, "changed fields and then failed, which is now undone");
         renew();
+    }
+
+    /** @param changed gets the first call that commit 58424897 executed in another way; null to stop that */
+    void reportEarlierCalls(List<String> changed) {
+        // The Toolbox of that release is kept as it was.
+        earlierCalls =
+                type.getPackageName().startsWith(ObjectService.class.getPackageName() + ".tools") ? null : changed;
+    }
+
+    private void report(Call call, BooleanSupplier hasChanged, String how) {
+        if (earlierCalls != null && earlierCalls.isEmpty() && call.hasFirstFormat() && hasChanged.getAsBoolean()) {
+            earlierCalls.add("a call of " + call.signature().name() + " " + how);
+        }
     }
 
     /** Goes on with a new object in the last good state. */

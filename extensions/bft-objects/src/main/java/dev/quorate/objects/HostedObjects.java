@@ -20,6 +20,7 @@ import dev.quorate.objects.codec.KeptIfTooLarge;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -352,6 +353,18 @@ final class HostedObjects {
         Map<String, String> all = description().declarations(version);
         all.putAll(settings);
         return all;
+    }
+
+    /** See {@link EarlierCalls.Watcher}. */
+    Optional<String> firstChangedIn(Runnable rehearsal) {
+        List<String> changed = new ArrayList<>();
+        objects.values().forEach(object -> object.reportEarlierCalls(changed));
+        try {
+            rehearsal.run();
+        } finally {
+            objects.values().forEach(object -> object.reportEarlierCalls(null));
+        }
+        return changed.stream().findFirst();
     }
 
     Description description() {

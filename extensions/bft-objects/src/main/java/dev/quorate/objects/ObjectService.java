@@ -62,6 +62,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     ObjectService(HostedObjects objects) {
         this.objects = objects;
         serviceMap().checkRestoredWith(objects::requireReadable);
+        serviceMap().watchEarlierCallsWith(objects::firstChangedIn);
     }
 
     /**

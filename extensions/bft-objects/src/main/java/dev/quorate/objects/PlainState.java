@@ -8,8 +8,12 @@ import dev.quorate.objects.StateField.Saved;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
@@ -120,6 +124,29 @@ final class PlainState {
         }
         saved = next;
         return isReplaced;
+    }
+
+    /** Whether two places in the fields hold the same mutable part, which a restore would separate. */
+    boolean sharesParts() {
+        Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<Object> shared = new ArrayList<>();
+        for (StateField field : fields) {
+            if (field instanceof ContainerField) {
+                parts.add(StateField.get(field.field(), object));
+            }
+        }
+        for (StateField field : fields) {
+            field.elements(object)
+                    .forEach(element -> MutableParts.forEach(element, part -> {
+                        if (!parts.add(part)
+                                && (part instanceof byte[] bytes
+                                        ? bytes.length > 0
+                                        : !ContainerClasses.isUnmodifiable(part))) {
+                            shared.add(part);
+                        }
+                    }));
+        }
+        return !shared.isEmpty();
     }
 
     /** Whether the object is certain to be in the last good state. */

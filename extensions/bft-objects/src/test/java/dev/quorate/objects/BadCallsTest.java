@@ -55,7 +55,7 @@ class BadCallsTest {
     }
 
     record Stamp(Instant at, long cents) {
-        private static final Instant START = Instant.now();
+        private static final Instant START = Instant.ofEpochSecond(new Random().nextInt());
 
         Stamp(long cents) {
             this(START, cents);
@@ -238,7 +238,7 @@ class BadCallsTest {
     }
 
     @Test
-    void aClientCannotChooseAConstructorThatDrawsAnIdOrReadsTheClock() {
+    void aClientCannotChooseAConstructorThatDrawsAnIdOrATime() {
         assertRefused("@Defaults", () -> shorter.order(new Shorter.ShortOrder(1)));
         assertRefused("@Defaults", () -> shorter.stamp(new Shorter.ShortStamp(1)));
     }

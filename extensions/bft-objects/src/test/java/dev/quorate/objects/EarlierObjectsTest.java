@@ -1,11 +1,16 @@
 package dev.quorate.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.storage.StoppedStore;
+import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.Accounts.OverdrawnException;
+import dev.quorate.objects.Accounts.UnknownAccountException;
 import dev.quorate.objects.Archive.Item;
 import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.SharedMap;
@@ -20,9 +25,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -117,6 +124,57 @@ class EarlierObjectsTest {
             assertThat(archive.item(Archive.Key.of(2))).contains(Item.of(2));
             assertThat(archive.file(Archive.Key.of(6), Item.of(6), 6)).isEqualTo(5);
             requireNoneRejoins(cluster);
+        }
+    }
+
+    /** Counts withdrawals before it checks them. That release kept the count of one that failed. */
+    private static final class Counting extends Ledger {
+        private long attempts;
+
+        Counting(Agreed agreed) {
+            super(agreed);
+        }
+
+        @Override
+        public void withdraw(String account, long cents) throws OverdrawnException, UnknownAccountException {
+            attempts++;
+            super.withdraw(account, cents);
+        }
+    }
+
+    /** In that release, both fields would go on to hold the same list. */
+    private static final class Sharing extends Ledger {
+        private final Map<String, List<Long>> byAccount = new TreeMap<>();
+        private final List<List<Long>> all = new ArrayList<>();
+
+        Sharing(Agreed agreed) {
+            super(agreed);
+        }
+
+        @Override
+        public long deposit(String account, long cents) {
+            all.add(byAccount.computeIfAbsent(account, first -> new ArrayList<>()));
+            return super.deposit(account, cents);
+        }
+    }
+
+    @Test
+    void aLogThatWouldHaveAnotherEffectIsRefusedBeforeTheStoreChanges() throws Exception {
+        unpack("58424897-objects");
+        ClusterFolder folder = new ClusterFolder(directory);
+        List<Object> before = contents(folder);
+
+        assertThatThrownBy(() -> folder.start(0, Toolbox.service().and(Accounts.class, Counting::new)))
+                .hasMessageContaining("Accounts.withdraw changed fields and then failed")
+                .hasMessageContaining("take a checkpoint");
+        assertThatThrownBy(() -> folder.start(0, Toolbox.service().and(Accounts.class, Sharing::new)))
+                .hasMessageContaining("Accounts.deposit put a collection");
+        assertThat(contents(folder)).isEqualTo(before);
+    }
+
+    private static List<Object> contents(ClusterFolder folder) throws IOException {
+        try (StoppedStore store = StoppedStore.open(new DirectoryDisk(folder.storeDirectory(0)))) {
+            return List.of(store.contents().records(), store.contents().cells());
         }
     }
 

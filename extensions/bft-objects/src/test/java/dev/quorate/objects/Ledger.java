@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** A plain object as a user would write it. */
-final class Ledger implements Accounts {
+class Ledger implements Accounts {
     private final SortedMap<String, Account> accounts = new TreeMap<>();
     private final Agreed agreed;
     private long vault;

@@ -1,0 +1,54 @@
+package dev.quorate.core.legacy;
+
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.MapService;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
+import dev.quorate.core.backup.Rehearsal;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.runtime.StoredReplica;
+import dev.quorate.core.wire.Envelope;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Commit 58424897 executed some calls of replicated objects in another way, and recorded no results with which a replay could be
+ * compared. So a replica rehearses such a log before it changes the store, and stops if a call would now have another effect.
+ */
+public final class EarlierCalls {
+    /** A service that knows such calls. */
+    @FunctionalInterface
+    public interface Watcher {
+        /** Runs the rehearsal, and describes the first call that had another effect than it had then. */
+        Optional<String> firstChangedIn(Runnable rehearsal);
+    }
+
+    private EarlierCalls() {}
+
+    /** Throws a {@link ConfigException} that names the way out. */
+    public static void requireSameEffects(ReplicatedService service, StoredReplica store, Path usig) {
+        Optional<Watcher> watcher =
+                service instanceof MapService own ? own.serviceMap().earlierCalls() : Optional.empty();
+        if (watcher.isEmpty() || !mayBeOfThatRelease(store)) {
+            return;
+        }
+        Optional<String> changed = watcher.get().firstChangedIn(() -> Rehearsal.run(store, usig, service));
+        if (changed.isPresent()) {
+            throw new ConfigException(
+                    "the log is from commit 58424897, and would now give another state than was acknowledged: "
+                            + changed.get()
+                            + ". The store is unchanged. Have the earlier release take a checkpoint: see 'Upgrading from commit 58424897' in docs/guides/objects.md. To go on with the other state, start this replica once with acceptChangedResults");
+        }
+    }
+
+    /** Later releases record results, and only they have maps. */
+    private static boolean mayBeOfThatRelease(StoredReplica store) {
+        return store.config().versions().equals(Versions.FIRST)
+                && !store.frames().isEmpty()
+                && store.frames().stream()
+                        .flatMap(frame -> Envelope.unverified(frame).stream())
+                        .noneMatch(envelope -> envelope.type() == MessageType.RESULTS)
+                && store.states().values().stream()
+                        .noneMatch(state -> state.map().isPresent());
+    }
+}
