@@ -45,6 +45,7 @@ final class LastingFaultsTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("N14 a link is broken in one direction while another replica is down")
+    @FirstCasesInGate
     void n14OneWayLink(Protocol protocol) {
         happens(protocol, has(Fault.Kind.ONE_WAY_LINK), "fault: one-way link");
     }
@@ -60,7 +61,7 @@ final class LastingFaultsTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("O1 a client's clock is set back, and with it the ids of its sessions")
-    @FirstCasesInGate
+    @Tag("long")
     void o1AClientsClockIsSetBack(Protocol protocol) {
         happens(
                 protocol,

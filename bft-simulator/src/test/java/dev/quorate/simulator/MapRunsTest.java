@@ -26,13 +26,13 @@ import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.fault.Trigger;
 import dev.quorate.simulator.node.MapDamage;
 import dev.quorate.simulator.situation.Situation;
-import dev.quorate.testing.FirstCasesInGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -130,7 +130,7 @@ final class MapRunsTest {
 
     @ParameterizedTest
     @EnumSource
-    @FirstCasesInGate
+    @Tag("long")
     void aDamagedMapIsRepairedAlikeEachTime(Protocol protocol) {
         Simulation simulation = Simulation.ofRegisters().onMap().protocol(protocol);
         LongStream damaging = seeds(

@@ -48,6 +48,7 @@ final class WatchRunsTest {
     }
 
     @Test
+    @Tag("long")
     void aLiarDeceivesOnlyAClientThatBelievesOneReplica() {
         Simulation simulation = Simulation.ofRegisters().withWatches().mild().replicas(4);
         Simulation credulous =

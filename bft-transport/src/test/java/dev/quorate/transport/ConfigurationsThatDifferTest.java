@@ -17,7 +17,6 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.transport.channel.Hello;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -132,7 +131,7 @@ class ConfigurationsThatDifferTest {
     /** The replica with the highest id dials nobody by itself. */
     @ParameterizedTest
     @CsvSource({"PBFT, 4", "MINBFT, 1"})
-    @FirstCasesInGate
+    @Tag("long")
     void aReplicaThatWasRemovedWhileItWasDownStops(Protocol protocol, int number) throws IOException {
         try (TestCluster cluster = without(number, protocol)) {
             ClusterConfig before = cluster.config();

@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Four replicas and clients over real sockets. */
@@ -97,6 +98,7 @@ class EndToEndTest {
 
     @Test
     @DisplayName("V11 A NEW-VIEW that is larger than a frame begins its view")
+    @Tag("long")
     void v11NewViewLargerThanAFrame() throws Exception {
         int frame = Limit.MAX_FRAME_BYTES.min();
 

@@ -69,6 +69,7 @@ final class BrokenRecoveryTest {
     }
 
     @Test
+    @Tag("long")
     void clientsThatAllGiveUpFailTheRun() {
         long seed = seeds(plan -> plan.limits().get(Limit.CLIENT_TIMEOUT) == 2_000
                         && plan.clients().size() == 1)

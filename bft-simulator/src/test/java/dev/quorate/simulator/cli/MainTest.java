@@ -24,6 +24,7 @@ final class MainTest {
     }
 
     @Test
+    @Tag("long")
     void runsSeedsAndSaysWhatHappened() {
         assertThat(simulate("--seeds", "0..3", "--jobs", "2")).isZero();
 

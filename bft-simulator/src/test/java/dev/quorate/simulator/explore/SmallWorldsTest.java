@@ -28,7 +28,7 @@ final class SmallWorldsTest {
                 "minbft/one-view-change/liar-0",
                 "minbft/epoch/liar-2"
             })
-    @FirstCasesInGate(2)
+    @FirstCasesInGate
     void everyHistoryWithOneDisturbanceHolds(String name) {
         holds(SearchTest.world(name), Depth.QUICK);
     }

@@ -2,6 +2,7 @@ package dev.quorate.simulator.scenario;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,7 @@ final class ClockScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("O1 the clock of one machine after the other jumps, forth and back")
+    @FirstCasesInGate
     void o1ClocksJump(Protocol protocol) {
         ClockScripts.o1ClocksJump(protocol, CoreFactory.PRODUCTION);
     }
@@ -34,6 +36,7 @@ final class ClockScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("O1 the timers of one machine are fast, those of another one slow")
+    @FirstCasesInGate
     void o1TimersAtAnotherPace(Protocol protocol) {
         ClockScripts.o1TimersAtAnotherPace(protocol, CoreFactory.PRODUCTION);
     }

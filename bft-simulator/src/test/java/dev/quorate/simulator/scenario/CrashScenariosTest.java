@@ -25,6 +25,7 @@ final class CrashScenariosTest {
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void c2AllAtOnce(Protocol protocol) {
         CrashScripts.c2AllAtOnce(protocol, CoreFactory.PRODUCTION);
     }

@@ -21,7 +21,6 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.Ending;
-import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.usig.UsigIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ final class HandoverScenariosTest {
     /** A faulty backup ends the epoch, and is quick with a STABLE for its end. With MinBFT, that may have a signature too many. */
     @ParameterizedTest(name = "{0} signatures")
     @ValueSource(ints = {2, 3})
-    @FirstCasesInGate
+    @Tag("long")
     void p12ClientsLearnOfTheNextEpochWhoeverSignedTheLastCheckpoint(int signatures) {
         Scenario scenario = Scenario.minbft(3)
                 .played(2)

@@ -2,6 +2,7 @@ package dev.quorate.simulator.scenario;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,7 @@ final class NetworkScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("N12 a replica is alone for long, and comes back into the same view")
+    @FirstCasesInGate
     void n12AloneForLong(Protocol protocol) {
         NetworkScripts.n12AloneForLong(protocol, CoreFactory.PRODUCTION);
     }

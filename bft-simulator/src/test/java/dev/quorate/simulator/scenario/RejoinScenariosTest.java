@@ -2,6 +2,7 @@ package dev.quorate.simulator.scenario;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ final class RejoinScenariosTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     @DisplayName("C6 a replica returns with an empty disk while a faulty one rejoins for ever")
+    @FirstCasesInGate
     void c6WhileOneRejoinsForEver(Protocol protocol) {
         RejoinScripts.c6WhileOneRejoinsForEver(protocol, CoreFactory.PRODUCTION);
     }

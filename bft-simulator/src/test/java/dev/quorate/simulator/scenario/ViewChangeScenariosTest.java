@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ViewChangeScenariosTest {
     @Test
     @DisplayName("H7 a new view proposes what a needed replica has never seen, after a long outage")
+    @Tag("long")
     void h7ABodyThatHasToBeFetched() {
         ViewChangeScripts.h7ABodyThatHasToBeFetched(CoreFactory.PRODUCTION);
     }

@@ -93,6 +93,7 @@ class ProofCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aProofCoversTheLastWriteAndOutlivesChangesInMinBft() throws Exception {
         aProofCoversTheLastWriteAndOutlivesChanges(Protocol.MINBFT, 3);
     }

@@ -14,10 +14,10 @@ import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
-import dev.quorate.testing.FirstCasesInGate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,7 +31,7 @@ class RestoredToolboxTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    @FirstCasesInGate
+    @Tag("long")
     void countersAndRightsStay(Protocol protocol) throws Exception {
         ClusterFolder old = new ClusterFolder(directory.resolve("old"));
         Path backup = directory.resolve("backup");
