@@ -76,12 +76,11 @@ final class Table<K, V> {
         if (version.equals(layout.version())) {
             return layout.decodeValue(stored);
         }
+        // Even if the decoder is known: the read counts against the call's budget, which must not depend on a cache.
+        String declaration = tables.declaration(version);
         return layout.decodeValue(
                 stored,
-                decoders.computeIfAbsent(
-                        version,
-                        other -> named(
-                                () -> layout.decoder(tables.declaration(other).orElseThrow(), Evolution.STRICT))));
+                decoders.computeIfAbsent(version, same -> named(() -> layout.decoder(declaration, Evolution.STRICT))));
     }
 
     // --- writes

@@ -23,6 +23,8 @@ final class Tables {
     private final SortedMap<String, Table<?, ?>> all = new TreeMap<>();
     /** Those that the present call has used, by their keys. */
     private final SortedMap<Bytes, Census> censuses = new TreeMap<>();
+    /** Those that the present call has read, by their versions. */
+    private final SortedMap<Bytes, String> declarationsRead = new TreeMap<>();
 
     /** Null between calls. */
     private StateMap state;
@@ -79,6 +81,7 @@ final class Tables {
         state = null;
         caller = null;
         censuses.clear();
+        declarationsRead.clear();
     }
 
     StateMap state() {
@@ -104,15 +107,18 @@ final class Tables {
     // --- versions
 
     void declare(Layout<?, ?> layout) {
-        if (declaration(layout.version()).isEmpty()) {
+        if (declaration(state(), layout.version()).isEmpty()) {
             state.put(
                     Layout.declarationKey(layout.version()),
                     Bytes.wrap(layout.declaration().getBytes(StandardCharsets.UTF_8)));
         }
     }
 
-    Optional<String> declaration(Bytes version) {
-        return declaration(state(), version);
+    /** The declaration of a stored value. Each call reads it once. */
+    String declaration(Bytes version) {
+        StateMap present = state();
+        return declarationsRead.computeIfAbsent(
+                version, same -> declaration(present, same).orElseThrow());
     }
 
     private static Optional<String> declaration(StateMap map, Bytes version) {
