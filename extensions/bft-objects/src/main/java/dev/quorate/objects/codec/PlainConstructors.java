@@ -30,11 +30,15 @@ import org.objectweb.asm.Type;
  */
 final class PlainConstructors {
     private static final Pattern VALUE_CLASS = Pattern.compile(
-            "java/lang/(Record|String|StringBuilder|Boolean|Character|Byte|Short|Integer|Long|Float|Double|Math|Illegal\\w+Exception)|java/math/\\w+|java/time/(Duration|Instant|LocalDate|LocalTime|LocalDateTime|ZoneOffset|temporal/ChronoUnit)|java/util/(List|Set|Map|Optional|Objects|Collections|UUID|Array(List|Deque)|(Tree|LinkedHash|Hash)(Set|Map))");
+            "java/lang/(Record|Enum|String|StringBuilder|Boolean|Character|Byte|Short|Integer|Long|Float|Double|Math|Illegal\\w+Exception)|java/math/\\w+|java/time/(Duration|Instant|LocalDate|LocalTime|LocalDateTime|ZoneOffset|temporal/ChronoUnit)|java/util/(List|Set|Map|Optional|Objects|Collections|UUID|Array(List|Deque)|(Tree|LinkedHash|Hash)(Set|Map))");
 
     /** The methods of these classes that depend on more than their arguments. */
-    private static final Pattern OUTSIDE =
-            Pattern.compile("now|random\\w*|shuffle|probablePrime|get(Boolean|Integer|Long)|hash(Code)?|format(ted)?");
+    private static final Pattern OUTSIDE = Pattern.compile(
+            "now|random\\w*|shuffle|probablePrime|get(Boolean|Integer|Long)|hash(Code)?|format(ted)?|getBytes|to(Lower|Upper)Case");
+
+    /** Those of these classes whose objects can change. */
+    private static final Pattern MUTABLE =
+            Pattern.compile("java/lang/StringBuilder|java/util/(Array(List|Deque)|(Tree|LinkedHash|Hash)(Set|Map))");
 
     /** Where a class file has its major version. */
     private static final int VERSION_AT = 6;
@@ -46,7 +50,8 @@ final class PlainConstructors {
         }
     };
 
-    private record Code(String owner, String name, String descriptor) {}
+    /** @param isInitializer whether it runs when a class is initialized, so that all calls share what it makes */
+    private record Code(String owner, String name, String descriptor, boolean isInitializer) {}
 
     private final ClassLoader loader;
     private final Set<Code> seen = new HashSet<>();
@@ -65,7 +70,7 @@ final class PlainConstructors {
                         .computeIfAbsent(
                                 Type.getConstructorDescriptor(constructor),
                                 descriptor -> new PlainConstructors(type.getClassLoader())
-                                        .isPlain(new Code(Type.getInternalName(type), "<init>", descriptor)));
+                                        .isPlain(new Code(Type.getInternalName(type), "<init>", descriptor, false)));
     }
 
     private boolean isPlain(Code first) {
@@ -79,7 +84,8 @@ final class PlainConstructors {
     private void reach(Code code) {
         if (code.owner().startsWith("java/")) {
             isPlain &= VALUE_CLASS.matcher(code.owner()).matches()
-                    && !OUTSIDE.matcher(code.name()).matches();
+                    && !OUTSIDE.matcher(code.name()).matches()
+                    && !(code.isInitializer() && MUTABLE.matcher(code.owner()).matches());
         } else if (!isCanonical(code) && seen.add(code)) {
             unread.push(code);
         }
@@ -139,7 +145,7 @@ final class PlainConstructors {
         isPlain &= instructions.hasCode || code.name().equals("<clinit>");
     }
 
-    /** Follows the calls and the static fields of one method. */
+    /** Follows the calls and the shared fields of one method. */
     private final class Instructions extends MethodVisitor {
         private final Code code;
         private boolean hasCode;
@@ -161,21 +167,24 @@ final class PlainConstructors {
                     && !owner.startsWith("java/")
                     && !Modifier.isFinal(load(owner).getModifiers());
             isPlain &= !mayBeOverridden;
-            reach(new Code(owner, name, descriptor));
+            reach(new Code(owner, name, descriptor, code.isInitializer()));
         }
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             if (opcode == Opcodes.PUTSTATIC) {
                 isPlain &= code.name().equals("<clinit>");
-            } else if (opcode == Opcodes.GETSTATIC) {
+            } else if (opcode == Opcodes.GETSTATIC
+                    || (opcode == Opcodes.GETFIELD && !load(owner).isRecord())) {
                 Field field = Arrays.stream(load(owner).getDeclaredFields())
                         .filter(each -> each.getName().equals(name))
                         .findFirst()
                         .orElse(null);
-                isPlain &= field != null && Modifier.isFinal(field.getModifiers());
+                isPlain &= field != null
+                        && Modifier.isFinal(field.getModifiers())
+                        && !field.getType().isArray();
                 if (isPlain && !field.isEnumConstant()) {
-                    reach(new Code(owner, "<clinit>", "()V"));
+                    reach(new Code(owner, "<clinit>", "()V", true));
                 }
             }
         }
