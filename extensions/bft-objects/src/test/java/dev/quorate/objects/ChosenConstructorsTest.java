@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.objects.evolution.KnownAs;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -178,5 +179,13 @@ class ChosenConstructorsTest {
     @Test
     void norIsTheLocaleOfTheMachine() {
         assertThatThrownBy(() -> shorter.login(new Shorter.Login("I"))).hasMessageContaining("@Defaults");
+    }
+
+    /** The JDK gives such a set another order in each process. */
+    @Test
+    void aDefaultSetHasTheOrderOfOneThatWasSent() {
+        assertThat(shorter.user(new Shorter.User(1))).isEqualTo("acegikmqxz");
+        assertThatThrownBy(() -> shorter.users(Collections.nCopies(25_000, new Shorter.User(1))))
+                .hasMessageContaining("250000 defaults");
     }
 }

@@ -218,7 +218,7 @@ public final class Evolution {
             for (int i = 0; i < values.length; i++) {
                 values[i] = decoders.get(i).read(in);
             }
-            return maker.make(values);
+            return maker.make(values, onDefaults);
         };
     }
 

@@ -1,12 +1,17 @@
 package dev.quorate.objects.codec;
 
+import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * Makes a record from the components of another version. What these lack gets its default: from a constructor that leaves it out,
@@ -19,6 +24,8 @@ final class RecordMaker {
     /** For each parameter, which of the written components it takes; -1 for an empty {@code Optional}. */
     private final int[] sources;
 
+    private final boolean isChosenByClient;
+
     /**
      * @param written the names of the other version's components
      * @param isChosenByClient whether a client has said which components there are
@@ -26,6 +33,7 @@ final class RecordMaker {
     RecordMaker(RecordCodec<?> codec, List<String> written, boolean isChosenByClient) {
         this.codec = codec;
         this.written = written;
+        this.isChosenByClient = isChosenByClient;
         List<RecordComponent> all = List.of(codec.type().getRecordComponents());
         List<RecordComponent> taken =
                 all.stream().filter(each -> written.contains(Names.of(each))).toList();
@@ -75,8 +83,11 @@ final class RecordMaker {
                 + ": add a constructor that takes only the other components, or use Optional");
     }
 
-    /** @param values of the written components */
-    Object make(Object[] values) {
+    /**
+     * @param values of the written components
+     * @param onDefaults gets the number of elements in each default that is about to be copied
+     */
+    Object make(Object[] values, IntConsumer onDefaults) throws IOException {
         Object[] arguments = new Object[sources.length];
         for (int i = 0; i < arguments.length; i++) {
             arguments[i] = sources[i] < 0 ? Optional.empty() : values[sources[i]];
@@ -84,8 +95,22 @@ final class RecordMaker {
         Object made = RecordCodec.create(constructor, arguments);
         if (arguments.length < codec.names().size()) {
             requireKept(codec, made, values);
+            return isChosenByClient ? asIfSent(codec, made, onDefaults) : made;
         }
         return made;
+    }
+
+    /** A default such as {@code Set.of(a, b)} has another order in each process. One that was written and read has not. */
+    private <T> T asIfSent(RecordCodec<T> record, Object made, IntConsumer onDefaults) throws IOException {
+        Object[] components = record.valuesOf(made);
+        for (int i = 0; i < components.length; i++) {
+            if (!written.contains(record.names().get(i))
+                    && (components[i] instanceof Collection || components[i] instanceof Map)) {
+                onDefaults.accept(Trees.keys(components[i]).size());
+            }
+        }
+        byte[] bytes = record.encode(record.type().cast(made));
+        return record.read(new Codec.Source(CodedInputStream.newInstance(bytes), false));
     }
 
     /** A constructor is found by the types of its parameters, so it may be one for other components, or for another order. */
