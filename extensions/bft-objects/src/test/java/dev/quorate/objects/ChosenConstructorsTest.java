@@ -166,6 +166,25 @@ class ChosenConstructorsTest {
     private final Shorter shorter = ObjectClient.of(Shorter.class, client);
 
     @Test
+    void aCanonicalConstructorCannotBeMadeToDrawAnId() {
+        assertThatThrownBy(() -> reordered.order(new Reordered.Order(1, null))).hasMessageContaining("draws");
+    }
+
+    @Test
+    void norThroughAConstructorThatPassesItAConstant() {
+        assertThatThrownBy(() -> shorter.order(new Shorter.Order(1))).hasMessageContaining("@Defaults");
+    }
+
+    @Test
+    void earlierClientsStillPassCanonicalConstructorsThatCheckOrNormalise() {
+        UUID id = new UUID(1, 2);
+
+        assertThat(reordered.order(new Reordered.Order(1, id))).isEqualTo(id.toString());
+        assertThat(reordered.name(new Reordered.Name(1, " ann "))).isEqualTo("ann");
+        assertThat(shorter.name(new Shorter.Name(1))).isEqualTo("nobody");
+    }
+
+    @Test
     void theFieldOfAnEnumIsAConstantOnlyIfItIsMadeOfSome() {
         assertThat(shorter.item(new Shorter.Item(1))).isEqualTo("pc");
         assertThatThrownBy(() -> shorter.origin(new Shorter.Origin(1))).hasMessageContaining("@Defaults");

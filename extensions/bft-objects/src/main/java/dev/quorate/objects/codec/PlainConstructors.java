@@ -1,13 +1,9 @@
 package dev.quorate.objects.codec;
 
 import dev.quorate.objects.evolution.Defaults;
-import java.io.IOError;
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -16,8 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
@@ -39,9 +33,6 @@ final class PlainConstructors {
     /** Those of these classes whose objects can change. */
     private static final Pattern MUTABLE =
             Pattern.compile("java/lang/StringBuilder|java/util/(Array(List|Deque)|(Tree|LinkedHash|Hash)(Set|Map))");
-
-    /** Where a class file has its major version. */
-    private static final int VERSION_AT = 6;
 
     private static final ClassValue<Map<String, Boolean>> KNOWN = new ClassValue<>() {
         @Override
@@ -86,22 +77,19 @@ final class PlainConstructors {
             isPlain &= VALUE_CLASS.matcher(code.owner()).matches()
                     && !OUTSIDE.matcher(code.name()).matches()
                     && !(code.isInitializer() && MUTABLE.matcher(code.owner()).matches());
-        } else if (!isCanonical(code) && seen.add(code)) {
+        } else if (isCanonical(code)) {
+            isPlain &= !DrawingConstructors.draws(load(code.owner()));
+        } else if (seen.add(code)) {
             unread.push(code);
         }
     }
 
-    /** Every call of a client runs the canonical constructors of its records. */
+    /** Every call of a client runs the canonical constructors of its records, and they often check much. So they need not be plain. */
     private boolean isCanonical(Code code) {
         Class<?> type = load(code.owner());
         return code.name().equals("<init>")
                 && type.isRecord()
-                && code.descriptor()
-                        .equals(Type.getMethodDescriptor(
-                                Type.VOID_TYPE,
-                                Arrays.stream(type.getRecordComponents())
-                                        .map(each -> Type.getType(each.getType()))
-                                        .toArray(Type[]::new)));
+                && code.descriptor().equals(DrawingConstructors.canonicalDescriptor(type));
     }
 
     private Class<?> load(String owner) {
@@ -115,33 +103,7 @@ final class PlainConstructors {
 
     private void read(Code code) {
         Instructions instructions = new Instructions(code);
-        try (InputStream in = loader.getResourceAsStream(code.owner() + ".class")) {
-            if (in != null) {
-                // The reader refuses a version that it does not know, although the instructions stay the same.
-                byte[] file = ByteBuffer.wrap(in.readAllBytes())
-                        .putShort(VERSION_AT, (short) Opcodes.V17)
-                        .array();
-                new ClassReader(file)
-                        .accept(
-                                new ClassVisitor(Opcodes.ASM9) {
-                                    @Override
-                                    public MethodVisitor visitMethod(
-                                            int access,
-                                            String name,
-                                            String descriptor,
-                                            String signature,
-                                            String[] exceptions) {
-                                        return name.equals(code.name()) && descriptor.equals(code.descriptor())
-                                                ? instructions
-                                                : null;
-                                    }
-                                },
-                                ClassReader.SKIP_DEBUG);
-            }
-        } catch (IOException e) {
-            // Another replica may be able to read it, so this must not become a result.
-            throw new IOError(e);
-        }
+        MethodCode.visit(loader, code.owner(), code.name(), code.descriptor(), instructions);
         isPlain &= instructions.hasCode || code.name().equals("<clinit>");
     }
 

@@ -23,6 +23,8 @@ final class RecordMaker {
     private final Constructor<?> constructor;
     /** For each parameter, which of the written components it takes; -1 for an empty {@code Optional}. */
     private final int[] sources;
+    /** For each parameter, which of the record's components it is. */
+    private final int[] targets;
 
     private final boolean isChosenByClient;
 
@@ -53,6 +55,7 @@ final class RecordMaker {
         }
         this.sources =
                 taken.stream().mapToInt(each -> written.indexOf(Names.of(each))).toArray();
+        this.targets = taken.stream().mapToInt(all::indexOf).toArray();
     }
 
     private static Optional<Constructor<?>> constructor(Class<?> type, List<RecordComponent> components) {
@@ -93,11 +96,27 @@ final class RecordMaker {
             arguments[i] = sources[i] < 0 ? Optional.empty() : values[sources[i]];
         }
         Object made = RecordCodec.create(constructor, arguments);
+        if (isChosenByClient && DrawingConstructors.draws(codec.type())) {
+            requireNothingDrawn(made, arguments);
+        }
         if (arguments.length < codec.names().size()) {
             requireKept(codec, made, values);
             return isChosenByClient ? asIfSent(codec, made, onDefaults) : made;
         }
         return made;
+    }
+
+    /** A call of the present shape is refused if a constructor changes anything. One of another shape may need that change. */
+    private void requireNothingDrawn(Object made, Object[] arguments) {
+        Object[] components = codec.valuesOf(made);
+        for (int i = 0; i < arguments.length; i++) {
+            Codec<Object> component = codec.components().get(targets[i]);
+            if (!Arrays.equals(component.encode(arguments[i]), component.encode(components[targets[i]]))) {
+                throw new UnfitException("the constructor of " + codec.type().getSimpleName()
+                        + " draws a random number or reads the clock, and has changed "
+                        + codec.names().get(targets[i]) + ": the client has to send a value that it keeps");
+            }
+        }
     }
 
     /** A default such as {@code Set.of(a, b)} has another order in each process. One that was written and read has not. */
