@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -392,5 +394,33 @@ class BadCallsTest {
                 .contains("done")
                 .anyMatch(end -> end.contains("@Defaults"))
                 .noneMatch(end -> end.contains("malformed"));
+    }
+
+    /** Compares only one of its components. */
+    record Task(int rank, long number) implements Comparable<Task> {
+        @Override
+        public int compareTo(Task other) {
+            return Integer.compare(rank, other.rank);
+        }
+    }
+
+    interface Tasks {
+        default int count(Set<Task> tasks) {
+            return tasks.size();
+        }
+    }
+
+    static final class TaskCounter implements Tasks {}
+
+    private static int count(IntFunction<Task> tasks) {
+        return ObjectClient.of(Tasks.class, LocalClient.of(ObjectService.of(Tasks.class, TaskCounter::new)))
+                .count(IntStream.range(0, 1000).mapToObj(tasks).collect(Collectors.toSet()));
+    }
+
+    @Test
+    void keysThatCompareAsEqualCannotFillOneBucket() {
+        assertThat(count(i -> new Task(i, 0))).isEqualTo(1000);
+        assertThatThrownBy(() -> count(i -> new Task(0, (long) i << Integer.SIZE | i)))
+                .hasMessageContaining("more than 256");
     }
 }

@@ -6,7 +6,9 @@ import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Refuses keys that a hash table takes quadratic time to hold. Among keys with one hash code, it finds one quickly only if their class
@@ -35,6 +37,7 @@ final class Collisions {
     /** @param elements of a set, or the entries of a map */
     static void requireFew(List<?> elements) {
         Map<Integer, Integer> dates = new TreeMap<>();
+        Set<Object> records = new TreeSet<>();
         int others = 0;
         for (Object element : elements) {
             Object key = element instanceof Map.Entry<?, ?> entry ? entry.getKey() : element;
@@ -42,10 +45,16 @@ final class Collisions {
                 if (dates.merge(key.hashCode(), 1, Integer::sum) > MOST_WITH_ONE_HASH) {
                     throw new UnfitException("too many keys of a set or map have one hash code: send a sorted one");
                 }
-            } else if (key != null && !IS_QUICK.get(key.getClass()) && ++others > MOST_OTHER_KEYS) {
-                throw new UnfitException("a set or map has more than " + MOST_OTHER_KEYS
-                        + " keys whose class is not a Comparable of itself: send a sorted one");
+            } else if (elements.size() > MOST_OTHER_KEYS && !isQuick(key, records) && ++others > MOST_OTHER_KEYS) {
+                throw new UnfitException(
+                        "a set or map has more than " + MOST_OTHER_KEYS
+                                + " keys that compare as equal, or whose class is not a Comparable of itself: send a sorted one");
             }
         }
+    }
+
+    /** A record may compare only some of its components. Then its order does not help among those that it takes for equal. */
+    private static boolean isQuick(Object key, Set<Object> earlierRecords) {
+        return key == null || (IS_QUICK.get(key.getClass()) && (!(key instanceof Record) || earlierRecords.add(key)));
     }
 }
