@@ -9,6 +9,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.evolution.Defaults;
 import dev.quorate.objects.evolution.KnownAs;
+import dev.quorate.objects.tools.SharedMap;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
 import dev.quorate.objects.tools.WorkItem;
@@ -306,6 +307,23 @@ class BadCallsTest {
         try (WorkItem<String> item = jobs.take(Duration.ofMinutes(1))) {
             assertThat(item.value()).isEqualTo("small");
         }
+    }
+
+    record Plan(Set<Task> tasks) {}
+
+    private static Plan plan(IntFunction<Task> tasks) {
+        return new Plan(IntStream.range(0, 1000).mapToObj(tasks).collect(Collectors.toSet()));
+    }
+
+    @Test
+    void aValueInTheToolboxCannotKeepItsReadersBusy() {
+        SharedMap<Plan> plans = Toolbox.of(LocalClient.of(Toolbox.service(ToolboxRules.forNewCluster())), "ann")
+                .map("plans", Plan.class);
+        plans.put("ordinary", plan(i -> new Task(0, i)));
+        plans.put("colliding", plan(i -> new Task(0, (long) i << Integer.SIZE | i)));
+
+        assertThat(plans.get("ordinary")).isPresent();
+        assertThatThrownBy(() -> plans.get("colliding")).rootCause().hasMessageContaining("one hash code");
     }
 
     interface Log {

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -33,10 +34,20 @@ public interface Codec<T> extends Decoder<T> {
      * @param in the bytes
      * @param isForeign whether they come from a client, which may be hostile; else this cluster wrote them
      * @param isLimited whether values are refused that take more than linear time to read or to use
+     * @param isAtClient whether a client reads them. Unlike a replica, it may decide by the hash codes in its process
      */
-    record Source(CodedInputStream in, boolean isForeign, boolean isLimited) {
+    record Source(CodedInputStream in, boolean isForeign, boolean isLimited, boolean isAtClient) {
+        public Source(CodedInputStream in, boolean isForeign, boolean isLimited) {
+            this(in, isForeign, isLimited, false);
+        }
+
         public Source(CodedInputStream in, boolean isForeign) {
             this(in, isForeign, false);
+        }
+
+        /** For a client that reads what another one has stored. */
+        public static Source ofOtherClient(CodedInputStream in) {
+            return new Source(in, true, false, true);
         }
     }
 
@@ -91,10 +102,15 @@ public interface Codec<T> extends Decoder<T> {
      * @throws IllegalArgumentException if these bytes are not the encoding of a value
      */
     default T decode(byte[] bytes) {
+        return decode(bytes, in -> new Source(in, true));
+    }
+
+    /** The same from another kind of source. */
+    default T decode(byte[] bytes, Function<CodedInputStream, Source> source) {
         T value;
         try {
             CodedInputStream in = CodedInputStream.newInstance(bytes);
-            value = read(new Source(in, true));
+            value = read(source.apply(in));
             if (in.isAtEnd() && Arrays.equals(encode(value), bytes)) {
                 return value;
             }

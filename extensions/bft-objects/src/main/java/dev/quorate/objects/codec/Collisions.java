@@ -40,7 +40,7 @@ final class Collisions {
         Set<Object> records = new TreeSet<>();
         int others = 0;
         for (Object element : elements) {
-            Object key = element instanceof Map.Entry<?, ?> entry ? entry.getKey() : element;
+            Object key = keyOf(element);
             if (key instanceof LocalDate || key instanceof LocalDateTime) {
                 if (dates.merge(key.hashCode(), 1, Integer::sum) > MOST_WITH_ONE_HASH) {
                     throw new UnfitException("too many keys of a set or map have one hash code: send a sorted one");
@@ -51,6 +51,23 @@ final class Collisions {
                                 + " keys that compare as equal, or whose class is not a Comparable of itself: send a sorted one");
             }
         }
+    }
+
+    /** Refuses only keys that do collide in this process, so a replica must not use it. */
+    static void requireFewHere(List<?> elements) {
+        Map<Integer, Integer> counts = new TreeMap<>();
+        for (Object element : elements) {
+            Object key = keyOf(element);
+            boolean mayBeSlow = key instanceof Record || (key != null && !IS_QUICK.get(key.getClass()));
+            if (mayBeSlow && counts.merge(key.hashCode(), 1, Integer::sum) > MOST_OTHER_KEYS) {
+                throw new UnfitException("more than " + MOST_OTHER_KEYS
+                        + " keys of a set or map have one hash code: store a sorted one");
+            }
+        }
+    }
+
+    private static Object keyOf(Object element) {
+        return element instanceof Map.Entry<?, ?> entry ? entry.getKey() : element;
     }
 
     /** A record may compare only some of its components. Then its order does not help among those that it takes for equal. */

@@ -90,8 +90,11 @@ final class ContainerCodec<C, E> implements Codec<C> {
         for (int left = in.in().readUInt32(); left > 0; left--) {
             all.add(elements.read(in)); // Each takes at least a byte of what there is.
         }
-        if (in.isLimited() && (value instanceof HashSet || value instanceof HashMap)) {
+        boolean isHashed = value instanceof HashSet || value instanceof HashMap;
+        if (isHashed && in.isLimited()) {
             Collisions.requireFew(all);
+        } else if (isHashed && in.isAtClient()) {
+            Collisions.requireFewHere(all);
         }
         if (in.isForeign()) {
             for (E each : all) {

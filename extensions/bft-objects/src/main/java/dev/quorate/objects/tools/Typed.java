@@ -58,11 +58,11 @@ final class Typed<T> {
     /** The value and its shape may come from a hostile client. Throws an {@link IllegalArgumentException} if it cannot be read. */
     T decode(Value value) {
         if (value.type().isEmpty() || value.type().equals(codec.shape())) {
-            return codec.decode(value.bytes());
+            return codec.decode(value.bytes(), Codec.Source::ofOtherClient);
         }
         try {
             CodedInputStream in = CodedInputStream.newInstance(value.bytes());
-            T read = decoder(value.type()).read(new Codec.Source(in, true));
+            T read = decoder(value.type()).read(Codec.Source.ofOtherClient(in));
             if (!in.isAtEnd()) {
                 throw new IOException("bytes follow the value");
             }
