@@ -4,6 +4,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.MapService;
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.Operation;
@@ -225,12 +226,9 @@ public final class ServiceRunner {
             running = null;
             checkMap(effect.sequenceNumber());
             results.add(result);
+            List<Change> writes = map.map(ServiceMap::takeLastWrites).orElse(List.of());
             if (operation.rules().has(Versions.Feature.CROSS_CHECKS)) {
-                logged.add(
-                        operation.client(),
-                        methodOf(operation),
-                        result,
-                        map.map(ServiceMap::takeLastWrites).orElse(List.of()));
+                logged.add(operation.client(), methodOf(operation), result, writes);
             }
             bytes += result.value().length();
         }

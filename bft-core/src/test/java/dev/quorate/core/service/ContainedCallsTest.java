@@ -211,6 +211,16 @@ class ContainedCallsTest {
                 .isInstanceOf(StackOverflowError.class);
     }
 
+    /** A replica that has restarted meanwhile does not know them, and would seem to differ. */
+    @Test
+    void writesFromBeforeLevelThreeAreInNoLaterChecksum() {
+        fill(1, 1);
+        assertRefused("maxCallReads", reading(101));
+
+        assertThat(runner.calls().after(SequenceNumber.ZERO).get(FIRST).writes())
+                .isEmpty();
+    }
+
     @Test
     void aWriteWhoseResultIsTooLargeIsUndone() {
         assertRefused("maxResultBytes", state -> new byte[201]);
