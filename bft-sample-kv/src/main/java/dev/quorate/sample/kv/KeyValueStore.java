@@ -154,16 +154,24 @@ public final class KeyValueStore extends MapService {
         migration.restore(in);
     }
 
-    /** As in {@link MapService}, but throws no checked exception. */
+    /** As in {@link MapService}, but declares no checked exception. From level 3 on it may still throw an {@link OperationRefusedException}. */
     @Override
     public byte[] execute(Operation operation) {
         try {
             return super.execute(operation);
         } catch (RuntimeException e) {
             throw e;
+        } catch (OperationRefusedException e) {
+            throw KeyValueStore.<RuntimeException>undeclared(e);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** The replica has to see the refusal itself, or the client does not get its reason. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> RuntimeException undeclared(OperationRefusedException refusal) throws E {
+        throw (E) refusal;
     }
 
     @Override

@@ -3,8 +3,12 @@ package dev.quorate.sample.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
@@ -56,6 +60,20 @@ class KeyValueStoreTest {
         for (KvOperation operation : history) {
             assertThat(execute(tested, operation)).isEqualTo(model.execute(operation));
         }
+    }
+
+    @Test
+    void aCallPastItsBudgetIsRefusedWithTheReason() throws Exception {
+        execute(store, new Put(Bytes.fromHex("01"), Bytes.wrap(new byte[100])));
+        Operation get = new Operation(
+                        new ClientId(0),
+                        new SequenceNumber(2),
+                        Bytes.wrap(OperationFormat.encode(new Get(Bytes.fromHex("01")))))
+                .withRules(new CallRules(3, Limits.defaults().with(Limit.MAX_CALL_READ_BYTES, 50)));
+
+        assertThatThrownBy(() -> store.execute(get))
+                .isInstanceOf(OperationRefusedException.class)
+                .hasMessageContaining("maxCallReadBytes");
     }
 
     @Property(seed = "1")
