@@ -18,6 +18,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
+import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -135,6 +136,10 @@ public final class LocalClient implements BftClient {
     private static <T> CompletableFuture<T> answer(Callable<T> question) {
         try {
             return CompletableFuture.completedFuture(question.call());
+        } catch (FailedAssertionException e) {
+            // No replica logs it here.
+            return CompletableFuture.failedFuture(
+                    InvocationException.refused(e.reason()).initCause(e.error()));
         } catch (OperationRefusedException e) {
             return CompletableFuture.failedFuture(InvocationException.refused(e.reason()));
         } catch (Exception e) {

@@ -288,6 +288,11 @@ class BadCallsTest {
     }
 
     @Test
+    void aUnitTestSeesWhichAssertionHasFailed() {
+        assertThatThrownBy(shop::fail).hasRootCauseInstanceOf(AssertionError.class);
+    }
+
+    @Test
     void anExceptionKeepsItsFieldsAndItsMessage() {
         assertThatThrownBy(shop::take).hasMessage("7 of 100").hasFieldOrPropertyWithValue("available", 7L);
         assertThatThrownBy(shop::pass)
