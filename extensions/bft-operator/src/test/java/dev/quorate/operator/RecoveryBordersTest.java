@@ -1,0 +1,252 @@
+package dev.quorate.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.junit.TestClusterBuilder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Recoveries that meet changes, absent replicas and full windows. */
+@Tag("long")
+class RecoveryBordersTest {
+    @TempDir
+    private Path directory;
+
+    private int backups;
+
+    private TestClusterBuilder cluster(Protocol protocol) {
+        return TestCluster.of(() -> new Notebook(0))
+                .protocol(protocol)
+                .clients(3)
+                .limit(Limit.CHECKPOINT_INTERVAL, 4)
+                .limit(Limit.WINDOW, 16)
+                .folder(folder());
+    }
+
+    private Path folder() {
+        return directory.resolve("cluster");
+    }
+
+    private Path backUp() {
+        Path file = directory.resolve(backups++ + ".backup");
+        Notebook.run(0, "backup", folder(), file, "--stores");
+        return file;
+    }
+
+    private void recover(Object... options) {
+        Notebook.run(0, "recover", folder(), backUp(), "--accept-changes", "1-999", List.of(options));
+    }
+
+    private static String call(TestCluster cluster, String operation) throws Exception {
+        return Notebook.call(cluster.client(0), operation).get();
+    }
+
+    private static void load(TestCluster cluster, int calls) throws Exception {
+        for (int i = 0; i < calls; i++) {
+            call(cluster, "");
+        }
+    }
+
+    /** Gives each replica of a cluster that was not started another state. */
+    private static void split(TestCluster cluster) throws Exception {
+        IntStream.range(0, cluster.config().n()).forEach(number -> cluster.start(number, new Notebook(number)));
+        call(cluster, "a");
+        var unused = Notebook.call(cluster.client(1), "draw");
+        awaitExecuted(cluster, 2);
+    }
+
+    private static void awaitExecuted(TestCluster cluster, long position) {
+        cluster.await(
+                "position " + position,
+                () -> cluster.replicas().stream()
+                        .allMatch(replica -> replica.status().executed().value() >= position));
+    }
+
+    /** The replicas execute the change, but cannot agree on the epoch's end. */
+    private static CompletableFuture<ClusterConfig> splitWith(TestCluster cluster, UnaryOperator<ClusterChange> change)
+            throws Exception {
+        split(cluster);
+        CompletableFuture<ClusterConfig> changed =
+                CompletableFuture.supplyAsync(() -> cluster.change(change), task -> new Thread(task).start());
+        awaitExecuted(cluster, 4);
+        cluster.killAll();
+        return changed;
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aReplicaThatAnOrderedChangeRemovesStillVouches(Protocol protocol) throws Exception {
+        int n = protocol == Protocol.PBFT ? 5 : 4;
+        try (TestCluster cluster = cluster(protocol).replicas(n).manualStart().open()) {
+            var changed = splitWith(cluster, change -> change.removeReplica(new ReplicaId(1)));
+            recover();
+            int quorum = protocol.quorum(n);
+            IntStream.range(0, quorum).filter(number -> number != 1).forEach(cluster::start);
+            cluster.start(1);
+            assertThat(changed.get().n()).isEqualTo(n - 1);
+            assertThat(call(cluster, "b")).isEqualTo("a drawn0 b");
+            cluster.await("the stop", () -> !cluster.replica(1).isRunning());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void anOrderedMigrationTakesEffectWithTheDecision(Protocol protocol) throws Exception {
+        try (TestCluster cluster = cluster(protocol).manualStart().open()) {
+            var unused = splitWith(
+                    cluster,
+                    change -> change.raiseServiceVersion()
+                            .limit(Limit.CHECKPOINT_INTERVAL, 7)
+                            .limit(Limit.WINDOW, 14));
+            recover("--revoke", "2");
+            cluster.startAll();
+            cluster.await(
+                    "the next epoch",
+                    () -> cluster.replicas().stream()
+                            .allMatch(replica -> replica.cluster().versions().service() == 1));
+            cluster.killAll();
+            recover();
+            cluster.startAll();
+            assertThat(call(cluster, "b")).isEqualTo("migrated a drawn0 b");
+            load(cluster, 30);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aReplicaWhoseRejoinWasOrderedRejoinsAfterTheDecision(Protocol protocol) throws Exception {
+        try (TestCluster cluster = cluster(protocol).manualStart().open()) {
+            split(cluster);
+            cluster.kill(2);
+            Files.move(cluster.folder().storeDirectory(2), directory.resolve("lost"));
+            cluster.start(2);
+            cluster.await(
+                    "the end of the epoch",
+                    () -> cluster.replica(0).status().executed().value() >= 4);
+            cluster.killAll();
+            recover();
+            cluster.start(2);
+            cluster.startAll();
+            cluster.kill(0);
+            assertThat(call(cluster, "b")).isEqualTo("a drawn0 b");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aStoreOfAnEarlierEpochVouches(Protocol protocol) throws Exception {
+        try (TestCluster cluster = cluster(protocol).open()) {
+            call(cluster, "a");
+            load(cluster, 10);
+            cluster.kill(2);
+            cluster.change(change -> change.limit(Limit.CHECKPOINT_INTERVAL, 2));
+            call(cluster, "b");
+            cluster.killAll();
+            recover();
+            IntStream.range(1, cluster.config().n()).forEach(cluster::start);
+            load(cluster, 20);
+            assertThat(call(cluster, "c")).isEqualTo("a b c");
+            cluster.killAll();
+            Notebook.run(0, "restore", directory.resolve("r"), backUp(), "--from", folder());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MINBFT, 3", "MINBFT, 1", "PBFT, 1"})
+    void viewsChangeAndReplicasRestartAfterSeveralRecoveries(Protocol protocol, int level) throws Exception {
+        try (TestCluster cluster =
+                cluster(protocol).versions(new Versions(level, 0)).open()) {
+            load(cluster, 70);
+            for (int i = 0; i < 3; i++) {
+                cluster.killAll();
+                recover();
+                cluster.startAll();
+                call(cluster, "a");
+            }
+            cluster.killAll();
+            cluster.startAll();
+            cluster.kill(cluster.primary());
+            load(cluster, 50);
+            cluster.startAll();
+            cluster.killAll();
+            cluster.startAll();
+            cluster.kill(cluster.primary());
+            assertThat(call(cluster, "b")).isEqualTo("a a a b");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aSplitThatHasUsedUpTheWindowEnds(Protocol protocol) throws Exception {
+        try (TestCluster cluster = cluster(protocol).manualStart().open()) {
+            split(cluster);
+            for (int at = 3; at <= 17; at++) {
+                var unused = Notebook.call(cluster.client(2), "draw");
+                awaitExecuted(cluster, Math.min(16, at));
+            }
+            cluster.killAll();
+            Path backup = backUp();
+            Path saved = directory.resolve("saved");
+            Files.move(cluster.folder().storeDirectory(1), saved);
+            Notebook.run(0, "recover", folder(), backup, "--accept-changes", "1-99");
+            Notebook.run(0, "recover", folder(), backup, "--accept-changes", "1-99");
+            Files.move(saved, cluster.folder().storeDirectory(1));
+            cluster.startAll();
+            assertThat(call(cluster, "")).startsWith("a drawn0 drawn0").doesNotContain("drawn1", "drawn2");
+            cluster.kill(0);
+            load(cluster, 20);
+            cluster.startAll();
+            cluster.killAll();
+            cluster.startAll();
+            load(cluster, 5);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aSingleReplicaRecovers(Protocol protocol) throws Exception {
+        try (TestCluster cluster = cluster(protocol).replicas(1).open()) {
+            call(cluster, "a");
+            cluster.killAll();
+            recover();
+            cluster.startAll();
+            assertThat(call(cluster, "b")).isEqualTo("a b");
+            load(cluster, 20);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PBFT, 0", "PBFT, 1", "MINBFT, 0", "MINBFT, 1"})
+    void aReplicaWhoseMigrationAloneEndsOtherwiseRepairsItself(Protocol protocol, int flawOfMost) throws Exception {
+        try (TestCluster cluster = cluster(protocol).manualStart().open()) {
+            IntStream.range(0, cluster.config().n())
+                    .forEach(number -> cluster.start(number, new Notebook(number == 2 ? 1 - flawOfMost : flawOfMost)));
+            call(cluster, "a");
+            Notebook.run(flawOfMost, "upgrade", "service", folder(), "1");
+            cluster.kill(0);
+            assertThat(call(cluster, "b")).isEqualTo(flawOfMost == 0 ? "migrated a b" : "a b");
+            load(cluster, 20);
+            cluster.killAll();
+            recover();
+            Notebook.run(0, "restore", directory.resolve("r"), directory.resolve("0.backup"), "--from", folder());
+            cluster.startAll();
+            assertThat(call(cluster, "")).isEqualTo(flawOfMost == 0 ? "migrated a b" : "a b");
+        }
+    }
+}
