@@ -249,4 +249,23 @@ class RecoveryBordersTest {
             assertThat(call(cluster, "")).isEqualTo(flawOfMost == 0 ? "migrated a b" : "a b");
         }
     }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aReplicaThatHasReachedAnotherEndOfTheEpochFollowsByItself(Protocol protocol) throws Exception {
+        try (TestCluster cluster = cluster(protocol).manualStart().open()) {
+            var unused = splitWith(
+                    cluster, change -> change.fastReads(!change.inForce().fastReads()));
+            Path backup = backUp();
+            Path saved = directory.resolve("saved");
+            Files.move(cluster.folder().storeDirectory(2), saved);
+            Notebook.run(0, "recover", folder(), backup, "--accept-changes", "2");
+            Files.move(saved, cluster.folder().storeDirectory(2));
+            cluster.start(2, new Notebook(2));
+            awaitExecuted(cluster, 4);
+            cluster.startAll();
+            cluster.kill(0);
+            assertThat(call(cluster, "b")).isEqualTo("a drawn0 b");
+        }
+    }
 }

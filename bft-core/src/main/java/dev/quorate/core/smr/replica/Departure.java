@@ -54,6 +54,7 @@ public final class Departure {
         StableCertificate proof = handover.message().certificate();
         if (isOfThisEpoch
                 && parts.execution.hasEnded()
+                && parts.epochEnd.at().equals(proof.sequenceNumber()) // A decision ends the epoch later.
                 && !parts.checkpoints.hasDiverged()
                 && new CertificateRules(config).proves(proof)) {
             parts.checkpoints.learn(proof);
