@@ -108,6 +108,12 @@ public final class Recovery implements Closeable {
             log.requireCovered(replica);
         }
         SequenceNumber last = backups.last(terms.upTo());
+        if (backups.stable().isAfter(last)) {
+            // Stores discard their results up to there, so nobody could list those that change.
+            throw new ConfigException("a recovery cannot give up the stable checkpoint at position "
+                    + backups.stable().value()
+                    + ". Add the backup of a store that has its state, or restore the cluster");
+        }
         ClusterConfig next = next(log.run(last, terms::refuses), terms.revoked());
         // The parties' files may differ in addresses, and their releases in comments.
         Bytes configuration = given.filter(

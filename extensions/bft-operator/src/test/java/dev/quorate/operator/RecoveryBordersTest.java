@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -266,6 +268,38 @@ class RecoveryBordersTest {
             cluster.startAll();
             cluster.kill(0);
             assertThat(call(cluster, "b")).isEqualTo("a drawn0 b");
+        }
+    }
+
+    @Test
+    void aDecisionCannotGiveUpAStableCheckpoint() throws Exception {
+        try (TestCluster cluster = cluster(Protocol.PBFT).open()) {
+            call(cluster, "a");
+            cluster.awaitCaughtUp();
+            cluster.kill(3);
+            // So large that the stores delete the records of these calls.
+            for (int at = 2; at <= 32; at++) {
+                Notebook.call(cluster.client(0), "x".repeat(900_000))
+                        .exceptionally(e -> "")
+                        .get();
+            }
+            cluster.await(
+                    "a checkpoint",
+                    () -> cluster.replicas().stream()
+                            .allMatch(replica -> replica.status().stable().value() >= 32));
+            cluster.killAll();
+            try (Stream<Path> files = Files.walk(folder())) {
+                for (Path state : files.filter(
+                                file -> file.getFileName().toString().startsWith("snapshot-"))
+                        .toList()) {
+                    Files.delete(state);
+                }
+            }
+            Path backup = directory.resolve("without-state.backup");
+            Notebook.run(-1, "backup", folder(), backup, "--stores");
+
+            assertThat(Notebook.run(2, "recover", folder(), backup, "--up-to", "1", "--accept-changes", "32"))
+                    .contains("cannot give up the stable checkpoint");
         }
     }
 }
