@@ -10,6 +10,9 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
+import dev.quorate.operator.backup.RecoverCommand;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Recoveries that meet changes, absent replicas and full windows. */
 @Tag("long")
@@ -300,6 +305,26 @@ class RecoveryBordersTest {
 
             assertThat(Notebook.run(2, "recover", folder(), backup, "--up-to", "1", "--accept-changes", "32"))
                     .contains("cannot give up the stable checkpoint");
+        }
+    }
+
+    @Test
+    void aRepeatedStartCommandDoesNothingInLaterEpochs() throws Exception {
+        try (TestCluster cluster = cluster(Protocol.PBFT).open()) {
+            call(cluster, "a");
+            cluster.killAll();
+            Path backup = backUp();
+            Notebook.run(0, "recover", folder(), backup);
+            cluster.startAll();
+            call(cluster, "b");
+            cluster.change(change -> change.limit(Limit.WINDOW, 32));
+            StringWriter out = new StringWriter();
+            CommandLine program = new CommandLine(CommandSpec.create()).setOut(new PrintWriter(out, true));
+
+            RecoverCommand.carryOut(
+                    program.getCommandSpec(), folder(), List.of(backup, folder().resolve("epoch-0-admin-0.decision")));
+
+            assertThat(out.toString()).contains("is not carried out");
         }
     }
 }

@@ -118,9 +118,13 @@ public final class RecoverCommand implements Callable<Integer> {
         Inbox inbox = Inbox.of(files);
         ClusterConfig inForce = Program.of(spec).config(folder);
         Decision given = inbox.decision().orElseThrow(() -> CliException.mistake("name the signed decisions, too"));
-        if (inForce.epoch().begin().equals(given.end())
-                && inForce.epoch().state().equals(given.state())) {
-            return; // It is in force, and a supervisor has repeated the command.
+        if (!given.end().isAfter(inForce.epoch().begin())) {
+            // A supervisor repeats the command, also after further epochs have ended.
+            spec.commandLine()
+                    .getOut()
+                    .println("The decision is not carried out again: the cluster is in " + inForce.epoch()
+                            + " already.");
+            return;
         } else if (!isComplete(given, inForce)) {
             throw CliException.mistake(
                     signatures(given, inForce) + ": name the files of the other administrators, too");
