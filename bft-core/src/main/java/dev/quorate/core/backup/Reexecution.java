@@ -80,7 +80,7 @@ public final class Reexecution implements Closeable {
         this.progress = progress;
         this.replay = new Replay(backups.config(), backups.tail(), service);
         this.temporary = new SeededStore(
-                folder.path().resolve("recovery"),
+                folder.path().resolve("store-of-recovery"),
                 new StoreOwner(backups.config().clusterId(), new ReplicaId(0)));
     }
 

@@ -327,4 +327,15 @@ class RecoveryBordersTest {
             assertThat(out.toString()).contains("is not carried out");
         }
     }
+
+    @Test
+    void theBackupsMayBeInAFolderNamedRecovery() throws Exception {
+        try (TestCluster cluster = cluster(Protocol.PBFT).open()) {
+            call(cluster, "a");
+            cluster.killAll();
+            Path mail = Files.createDirectory(folder().resolve("recovery"));
+
+            Notebook.run(0, "recover", folder(), Files.move(backUp(), mail.resolve("all.backup")));
+        }
+    }
 }
