@@ -67,11 +67,18 @@ final class CrossChecks {
         this.config = config;
         this.core = core;
         this.isInForce = config.versions().has(Versions.Feature.CROSS_CHECKS);
-        new TreeMap<>(core.service().declarations(config.versions().service()))
-                .entrySet().stream()
-                        .limit(CrossCheck.MAX_DECLARATIONS)
-                        .forEach(each -> declarations.put(
-                                checksum(each.getKey()), Map.entry(each.getKey(), checksum(each.getValue()))));
+        Map<String, String> declared =
+                new TreeMap<>(core.service().declarations(config.versions().service()));
+        if (declared.size() > CrossCheck.MAX_DECLARATIONS) {
+            LOG.warn(
+                    "The service has {} declarations. Replicas compare only the first {} by name: merge some",
+                    declared.size(),
+                    CrossCheck.MAX_DECLARATIONS);
+        }
+        declared.entrySet().stream()
+                .limit(CrossCheck.MAX_DECLARATIONS)
+                .forEach(each ->
+                        declarations.put(checksum(each.getKey()), Map.entry(each.getKey(), checksum(each.getValue()))));
     }
 
     private static int checksum(String text) {

@@ -76,6 +76,11 @@ public final class KeyValueStore extends MapService {
         return Map.of("store.properties", maxStoreBytes + " " + beginsOnMap + " " + permitsFill);
     }
 
+    @Override
+    public Optional<String> methodOf(Operation operation) {
+        return OperationFormat.nameOf(operation.bytes());
+    }
+
     /** Whether all entries are in the map. Any thread may call this. */
     public boolean isMigrated() {
         return migration.isDone();

@@ -10,6 +10,8 @@ import dev.quorate.sample.kv.KvOperation.Noop;
 import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvOperation.Scan;
 import dev.quorate.sample.kv.KvOperation.Size;
+import java.util.List;
+import java.util.Optional;
 
 /** {@link KvOperation}s as bytes: one byte that says which it is, then its fields in the order of the record. */
 public final class OperationFormat {
@@ -22,6 +24,10 @@ public final class OperationFormat {
     private static final int NOOP = 7;
     private static final int FILL = 8;
     private static final int MIGRATE = 9;
+
+    /** In the order of the codes. */
+    private static final List<String> NAMES =
+            List.of("put", "get", "delete", "compare-and-set", "scan", "size", "noop", "fill", "migrate");
 
     /**
      * Follows the codes that earlier releases did not know. They refused such operations, and their logs may hold some: a replay
@@ -63,6 +69,12 @@ public final class OperationFormat {
             out.writeByte(MIGRATE).writeBytes(MARK);
         }
         return out.toByteArray();
+    }
+
+    /** What the operation is called, by its first byte alone. */
+    static Optional<String> nameOf(Bytes operation) {
+        int code = operation.isEmpty() ? 0 : operation.at(0);
+        return code >= PUT && code <= NAMES.size() ? Optional.of(NAMES.get(code - PUT)) : Optional.empty();
     }
 
     /** Throws {@link FormatException} for everything that {@link #encode} does not write. */

@@ -63,6 +63,19 @@ class KeyValueStoreTest {
     }
 
     @Test
+    void aHaltCanNameTheOperation() {
+        assertThat(methodOf(OperationFormat.encode(new Get(Bytes.fromHex("01")))))
+                .contains("get");
+        assertThat(methodOf(OperationFormat.encode(new KvOperation.Migrate()))).contains("migrate");
+        assertThat(methodOf(new byte[] {-1})).isEmpty();
+        assertThat(methodOf(new byte[0])).isEmpty();
+    }
+
+    private Optional<String> methodOf(byte[] operation) {
+        return store.methodOf(new Operation(new ClientId(0), SequenceNumber.ZERO, Bytes.wrap(operation)));
+    }
+
+    @Test
     void aCallPastItsBudgetIsRefusedWithTheReason() throws Exception {
         execute(store, new Put(Bytes.fromHex("01"), Bytes.wrap(new byte[100])));
         Operation get = new Operation(

@@ -29,6 +29,7 @@ final class InboundQueue implements Receiver, Inbox.Channel {
     private static final int TURN = 32;
 
     private final Connection connection;
+    private final Rounds rounds;
     private final Inbox inbox;
     private final Rejections rejections;
     private final WorkerPool workers;
@@ -47,6 +48,7 @@ final class InboundQueue implements Receiver, Inbox.Channel {
     private final AtomicLong bytes = new AtomicLong();
     private final Runnable turn = this::validateSome;
     private volatile boolean paused;
+    private boolean hasGreetedAgain;
     /**
      * @param onClosed called once the connection has ended
      * @param onDone called once it has ended and everything that came over it has been handled; on any thread
@@ -61,6 +63,7 @@ final class InboundQueue implements Receiver, Inbox.Channel {
             Runnable onClosed,
             Runnable onDone) {
         this.connection = connection;
+        this.rounds = rounds;
         this.inbox = rounds.inbox(this);
         this.rejections = rejections;
         this.workers = workers;
@@ -81,6 +84,16 @@ final class InboundQueue implements Receiver, Inbox.Channel {
     public void answer(Bytes frame) {
         connection.send(frame);
         connection.flush();
+    }
+
+    /** The peer has entered this epoch after this replica, and has missed its greeting. Once: a liar could keep it signing. */
+    @Override
+    public void greeted(long epoch) {
+        if (!hasGreetedAgain
+                && epoch == rounds.epoch().membership().config().epoch().code()) {
+            hasGreetedAgain = true;
+            rounds.greeting().ifPresent(this::answer);
+        }
     }
 
     @Override

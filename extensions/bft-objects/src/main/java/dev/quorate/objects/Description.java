@@ -151,7 +151,7 @@ final class Description {
         for (String line : lines(version)) {
             String name = line.startsWith("stored ")
                     ? "the collection " + line.split(" ", 3)[1]
-                    : "the methods and plain fields";
+                    : "methods and plain fields"; // Sorts before the collections, of which there may be too many.
             all.merge(name, line, (before, next) -> before + "\n" + next);
         }
         return all;
