@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.backup.EarlierCalls;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.RuntimeProvider;
@@ -189,10 +190,14 @@ public interface Replica extends AutoCloseable {
                             observer,
                             listener,
                             usig,
-                            storage,
+                            acceptChangedResults ? storage : storage.map(this::guarded),
                             bootstrap,
                             files,
                             acceptChangedResults));
+        }
+
+        private StoreProvider guarded(StoreProvider stores) {
+            return EarlierCalls.guard(stores, cluster, service, usig.orElse(Path.of("usig")));
         }
     }
 }

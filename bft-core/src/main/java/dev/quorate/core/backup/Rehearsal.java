@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Executes the log of a store on a service, and then undoes that. It changes no file. */
-public final class Rehearsal {
+final class Rehearsal {
     private Rehearsal() {}
 
     /**
@@ -24,7 +24,7 @@ public final class Rehearsal {
      * @param service in its initial state, and not yet attached to a store
      * @param usig the directory of the replica's USIG
      */
-    public static void run(StoredReplica store, Path usig, ReplicatedService service) {
+    static void run(StoredReplica store, Path usig, ReplicatedService service) {
         int version = store.config().versions().service();
         try {
             ByteArrayOutputStream initial = new ByteArrayOutputStream();

@@ -15,7 +15,6 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.Versions;
-import dev.quorate.core.legacy.EarlierCalls;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -73,6 +72,13 @@ public final class ServiceMap {
         boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException;
     }
 
+    /** Knows the calls that an earlier release executed in another way. */
+    @FunctionalInterface
+    public interface EarlierCallWatcher {
+        /** Runs the rehearsal of a log, and describes the first call that had another effect than it had then. */
+        Optional<String> firstChangedIn(Runnable rehearsal);
+    }
+
     private final ProofPolicy proofPolicy;
     private final WatchPolicy watchPolicy;
     private final ChangeHistory history = new ChangeHistory();
@@ -81,7 +87,7 @@ public final class ServiceMap {
     private final BooleanSupplier isInUse;
     private volatile MapStore store = MapStore.inMemory();
     private RestoreCheck restoreCheck = state -> {};
-    private Optional<EarlierCalls.Watcher> earlierCalls = Optional.empty();
+    private Optional<EarlierCallWatcher> earlierCalls = Optional.empty();
     private Tree tree = Tree.empty(store::load);
 
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
@@ -258,11 +264,11 @@ public final class ServiceMap {
     }
 
     /** Sets what finds the calls of an earlier release that would now have another effect. To be called before the replica starts. */
-    public void watchEarlierCallsWith(EarlierCalls.Watcher watcher) {
+    public void watchEarlierCallsWith(EarlierCallWatcher watcher) {
         earlierCalls = Optional.of(watcher);
     }
 
-    public Optional<EarlierCalls.Watcher> earlierCalls() {
+    public Optional<EarlierCallWatcher> earlierCalls() {
         return earlierCalls;
     }
 

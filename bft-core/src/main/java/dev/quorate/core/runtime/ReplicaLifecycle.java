@@ -7,7 +7,6 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SupportedVersions;
-import dev.quorate.core.legacy.EarlierCalls;
 import dev.quorate.core.legacy.EarlierUsigs;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.message.Results;
@@ -33,7 +32,6 @@ import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -118,12 +116,6 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         // 1. Read and check. A replica that is refused here has changed nothing.
         membership = EpochCells.read(store.found().cells(), earlierUsigs.applyTo(given), id);
         config().versions().requireSupportedBy(setup.service());
-        if (!setup.acceptChangedResults() && !store.isAmnesic()) {
-            EarlierCalls.requireSameEffects(
-                    setup.service(),
-                    new StoredReplica(store.found(), given, id),
-                    setup.usig().orElse(Path.of("usig")));
-        }
         Optional<KnownCounter> known = config().usig().isPresent() ? openUsig() : Optional.empty();
         enter();
 

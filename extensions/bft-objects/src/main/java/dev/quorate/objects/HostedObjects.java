@@ -355,7 +355,7 @@ final class HostedObjects {
         return all;
     }
 
-    /** See {@link EarlierCalls.Watcher}. */
+    /** See {@link ServiceMap.EarlierCallWatcher}. */
     Optional<String> firstChangedIn(Runnable rehearsal) {
         List<String> changed = new ArrayList<>();
         objects.values().forEach(object -> object.reportEarlierCalls(changed));

@@ -1,12 +1,17 @@
-package dev.quorate.core.legacy;
+package dev.quorate.core.backup;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.MapService;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
-import dev.quorate.core.backup.Rehearsal;
+import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.runtime.StoredReplica;
+import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.OpenedStore;
+import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.Envelope;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,18 +21,30 @@ import java.util.Optional;
  * compared. So a replica rehearses such a log before it changes the store, and stops if a call would now have another effect.
  */
 public final class EarlierCalls {
-    /** A service that knows such calls. */
-    @FunctionalInterface
-    public interface Watcher {
-        /** Runs the rehearsal, and describes the first call that had another effect than it had then. */
-        Optional<String> firstChangedIn(Runnable rehearsal);
-    }
-
     private EarlierCalls() {}
 
-    /** Throws a {@link ConfigException} that names the way out. */
-    public static void requireSameEffects(ReplicatedService service, StoredReplica store, Path usig) {
-        Optional<Watcher> watcher =
+    /** The same stores, but opening such a one throws a {@link ConfigException} that names the way out. */
+    public static StoreProvider guard(
+            StoreProvider stores, ClusterConfig cluster, ReplicatedService service, Path usig) {
+        return owner -> {
+            OpenedStore opened = stores.open(owner);
+            try {
+                if (opened.recovered().condition() == Condition.INTACT) {
+                    ReplicaId id = cluster.replicaNumbered(owner.replica().value())
+                            .orElseThrow()
+                            .id();
+                    requireSameEffects(service, new StoredReplica(opened.recovered(), cluster, id), usig);
+                }
+                return opened;
+            } catch (RuntimeException e) {
+                opened.store().close();
+                throw e;
+            }
+        };
+    }
+
+    private static void requireSameEffects(ReplicatedService service, StoredReplica store, Path usig) {
+        Optional<ServiceMap.EarlierCallWatcher> watcher =
                 service instanceof MapService own ? own.serviceMap().earlierCalls() : Optional.empty();
         if (watcher.isEmpty() || !mayBeOfThatRelease(store)) {
             return;
