@@ -75,7 +75,7 @@ final class HostedObjects {
         public Optional<String> quorateDeclaration(byte[] version) {
             return version == null || version.length != Layout.VERSION_BYTES
                     ? Optional.empty()
-                    : tables.declaration(Bytes.wrap(version));
+                    : tables.findDeclaration(Bytes.wrap(version));
         }
     }
 

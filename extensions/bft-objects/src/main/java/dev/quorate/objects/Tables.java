@@ -114,6 +114,11 @@ final class Tables {
         }
     }
 
+    /** The declaration of a version that a client names; empty if there is none. */
+    Optional<String> findDeclaration(Bytes version) {
+        return declaration(state(), version);
+    }
+
     /** The declaration of a stored value. Each call reads it once. */
     String declaration(Bytes version) {
         StateMap present = state();
