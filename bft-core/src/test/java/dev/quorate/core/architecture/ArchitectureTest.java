@@ -197,6 +197,11 @@ class ArchitectureTest {
             Map.entry("Restore -> backup.BackupSet", "a restore merges backups"),
             Map.entry("Restore -> backup.Trust", "which it verifies"),
             Map.entry("Restore -> backup.Seeding", "and fills stores"),
+            Map.entry("Recovery -> backup.BackupSet", "a recovery merges backups, too"),
+            Map.entry("Recovery -> backup.Trust", "and verifies them"),
+            Map.entry("Recovery -> backup.Reexecution", "it executes their log"),
+            Map.entry("Recovery -> runtime.DecisionCell", "and leaves the decision in a store"),
+            Map.entry("Replica -> backup.EarlierCalls", "an old log is rehearsed before a replica starts on it"),
             Map.entry("Replica -> storage.StoreProvider", "an application chooses the store of a replica"),
             Map.entry(
                     "ClusterFolder -> storage.FileStore",
