@@ -340,11 +340,11 @@ class BadCallsTest {
             OPEN
         }
 
-        private final StoredValue<Status> status = new StoredValue<>();
+        private final StoredValue<Before.Status> status = new StoredValue<>();
 
         @Override
         public void add() {
-            status.set(Status.OPEN);
+            status.set(Before.Status.OPEN);
         }
     }
 
@@ -354,11 +354,11 @@ class BadCallsTest {
             FROZEN
         }
 
-        private final StoredValue<Status> status = new StoredValue<>();
+        private final StoredValue<After.Status> status = new StoredValue<>();
 
         @Override
         public void add() {
-            status.set(Status.OPEN);
+            status.set(After.Status.OPEN);
         }
     }
 

@@ -6,16 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.logging.Logger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls in the format of commit 58424897 are rolled back like any other. They may be from its log, so the replica warns. */
+/** Calls in the format of commit 58424897 are rolled back like any other. They may be from its log, so a rehearsal finds them. */
 class EarlierCallsTest {
     interface Groups {
         int open(String name);
@@ -37,19 +35,12 @@ class EarlierCallsTest {
         }
     }
 
-    private final Logger log = Logger.getLogger(ObjectService.class.getName());
-    private final List<String> warnings = new ArrayList<>();
-    private final LocalClient client = LocalClient.of(ObjectService.of(Groups.class, Numbered::new));
+    private final ObjectService service = ObjectService.of(Groups.class, Numbered::new);
+    private final LocalClient client = LocalClient.of(service);
     private final Groups groups = ObjectClient.of(Groups.class, client);
 
-    @BeforeEach
-    void listen() {
-        log.setFilter(entry -> !entry.getMessage().contains("Groups.open") || !warnings.add(entry.getMessage()));
-    }
-
-    @AfterEach
-    void stopListening() {
-        log.setFilter(null);
+    private Optional<String> firstChangedIn(Runnable rehearsal) {
+        return service.serviceMap().earlierCalls().orElseThrow().firstChangedIn(rehearsal);
     }
 
     private void failInFirstFormat(String name) {
@@ -59,17 +50,20 @@ class EarlierCallsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"late", "unrestorable"})
-    void changesThatAreUndoneCauseOneWarning(String name) {
-        failInFirstFormat(name);
-        failInFirstFormat(name);
+    void changesThatAreUndoneAreFound(String name) {
+        assertThat(firstChangedIn(() -> failInFirstFormat(name)))
+                .get()
+                .asString()
+                .contains("Groups.open");
         assertThat(groups.open("first")).isEqualTo(1);
-        assertThat(warnings).singleElement().asString().contains("58424897");
     }
 
     @Test
-    void otherFailuresCauseNone() {
-        failInFirstFormat("early");
-        assertThatThrownBy(() -> groups.open("late")).hasCauseInstanceOf(IllegalArgumentException.class);
-        assertThat(warnings).isEmpty();
+    void otherFailuresAreNot() {
+        assertThat(firstChangedIn(() -> {
+                    failInFirstFormat("early");
+                    assertThatThrownBy(() -> groups.open("late")).hasCauseInstanceOf(IllegalArgumentException.class);
+                }))
+                .isEmpty();
     }
 }

@@ -98,7 +98,7 @@ class RestoreOwnServiceTest {
     static final class FailingJournal extends Journal {
         @Override
         public void migrateToVersion(int version) {
-            throw new IllegalStateException("not yet");
+            throw new StackOverflowError("not yet");
         }
     }
 
