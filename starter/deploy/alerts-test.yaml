@@ -213,3 +213,19 @@ tests:
           - {labels: '{alertname="QuorateReplicaDiverged", instance="b"}', value: 1}
           - {labels: '{alertname="QuorateMapDamaged", instance="c"}', value: 1}
           - {labels: '{alertname="QuorateMapDamaged", instance="d"}', value: 1}
+
+  - name: a disk fills up
+    interval: 5m
+    input_series:
+      - {series: 'quorate_disk_free_bytes{job="quorate", instance="a"}', values: 900x8}
+      - {series: 'quorate_disk_free_bytes{job="quorate", instance="b"}', values: 900 500x7}
+      - {series: 'quorate_disk_needed_bytes{job="quorate", instance="a"}', values: 300x8}
+      - {series: 'quorate_disk_needed_bytes{job="quorate", instance="b"}', values: 300x8}
+      - {series: 'quorate_map_released_trees{job="quorate", instance="a"}', values: 2 2 2 0 2 2 2 2 2}
+      - {series: 'quorate_map_released_trees{job="quorate", instance="b"}', values: 2x8}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance!=""})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="QuorateDiskLow", instance="b"}', value: 1}
+          - {labels: '{alertname="QuorateGarbageWaits", instance="b"}', value: 1}

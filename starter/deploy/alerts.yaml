@@ -90,3 +90,19 @@ groups:
         annotations:
           summary: "The map of {{ $labels.instance }} was corrupt or missing"
           description: "It repairs itself. Check its disk."
+
+      - alert: QuorateDiskLow
+        expr: max by (job, instance) (quorate_disk_free_bytes < 2 * quorate_disk_needed_bytes)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full"
+          description: "Make room, or have clients delete data. The other replicas have the same data, so check them, too."
+
+      - alert: QuorateGarbageWaits
+        expr: max by (job, instance) (quorate_map_released_trees) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been deleting old versions of its map for half an hour"
+          description: "That is normal after a very large deletion. Otherwise its disk is too slow, and will fill up."

@@ -87,7 +87,14 @@ public enum Limit {
     MAX_CALL_READ_BYTES(
             "maxCallReadBytes", 0, 0, 1 << 30, "bytes", "keys and values that one call may read; 0 for any size"),
     MAX_CALL_NODE_BYTES(
-            "maxCallNodeBytes", 0, 0, 1 << 30, "bytes", "nodes of the map that one call may rewrite; 0 for any size");
+            "maxCallNodeBytes", 0, 0, 1 << 30, "bytes", "nodes of the map that one call may rewrite; 0 for any size"),
+    QUOTA_MIB(
+            "quotaMib",
+            0,
+            0,
+            1 << 30,
+            "MiB",
+            "replaces the quota of a service that reads it, like the sample store; 0 for its own");
 
     private final String configName;
     private final int defaultValue;

@@ -87,7 +87,8 @@ public final class Limits {
     }
 
     static boolean existsAt(Limit limit, Versions versions) {
-        return !BUDGET.containsKey(limit) || versions.has(Versions.Feature.CONTAINED_CALLS);
+        return (!BUDGET.containsKey(limit) && limit != Limit.QUOTA_MIB)
+                || versions.has(Versions.Feature.CONTAINED_CALLS);
     }
 
     @SuppressWarnings("EnumOrdinal") // Only an index in memory.

@@ -25,6 +25,8 @@ public enum Job {
     CHANGE_MAP(Lane.SNAPSHOT),
     /** Reads nodes for a peer, a backup or a proof. */
     READ_MAP(Lane.MAP_READS),
+    /** Checks that the store is still there, and measures it. */
+    INSPECT_STORE(Lane.MAP_READS),
     /** Has the USIG make a UI. */
     CERTIFY(Lane.USIG);
 
@@ -67,7 +69,7 @@ public enum Job {
     /** Whether it runs on one of the service's lanes, but uses only the store or the map's engine, and none of the service's code. */
     public boolean usesStore() {
         return switch (this) {
-            case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP -> true;
+            case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP, INSPECT_STORE -> true;
             default -> false;
         };
     }

@@ -22,6 +22,7 @@ public final class ReplicaDriver {
     private final ServiceSteps service;
     private final UsigSteps usig;
     private final HealthMonitor health;
+    private final DiskMonitor disk;
 
     /** Null until it has connected. */
     private volatile Rounds rounds;
@@ -45,6 +46,7 @@ public final class ReplicaDriver {
         this.observer = observer;
         this.service = service;
         this.usig = new UsigSteps(lifecycle, host);
+        this.disk = new DiskMonitor(lifecycle, host);
         this.health = new HealthMonitor(
                 lifecycle.membership().config(), host::nanoTime, this::isRunning, service, usig::overdueNanos);
     }
@@ -135,6 +137,10 @@ public final class ReplicaDriver {
 
     public HealthMonitor health() {
         return health;
+    }
+
+    public DiskMonitor disk() {
+        return disk;
     }
 
     public ServiceSteps service() {

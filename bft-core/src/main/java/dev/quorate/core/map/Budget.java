@@ -26,6 +26,11 @@ final class Budget {
         return new Budget(Limits.defaults());
     }
 
+    /** Whether it bounds the nodes that a call rewrites. Such a call must not spill, or it would count a node twice at some replicas. */
+    boolean boundsNodes() {
+        return limits.get(Limit.MAX_CALL_NODE_BYTES) > 0;
+    }
+
     boolean isOfThisThread() {
         return caller == Thread.currentThread();
     }

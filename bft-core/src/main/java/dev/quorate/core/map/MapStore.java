@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -41,6 +42,12 @@ public final class MapStore implements Closeable {
     /** How many nodes a round of collection may delete, beyond twice the number written since the last round. */
     private static final int COLLECTED_NODES = 8192;
 
+    /** A map that has lost this much since its last checkpoint asks for the next one, which frees that room. */
+    private static final long SHRUNK_BYTES = 16 << 20;
+
+    /** About what an entry takes beside its key and value. */
+    private static final int ENTRY_OVERHEAD_BYTES = 8;
+
     private final StateEngine engine;
     private final Memory memory;
     private final NodeTable nodes;
@@ -55,8 +62,15 @@ public final class MapStore implements Closeable {
     private SequenceNumber baseAt = SequenceNumber.ZERO;
 
     private volatile Optional<MapRoot> base = Optional.empty();
-    private volatile boolean hasFrozenTree;
-    private volatile boolean isMigrating;
+    private volatile Pins pins = new Pins();
+
+    /** Holds the tree that the service has handed out for a checkpoint; null if there is none. */
+    private volatile Pins.Pin frozen;
+
+    /** The {@linkplain #weight weight} of the service's tree after its last operation. */
+    private volatile long liveWeight;
+
+    private volatile int releasedTrees;
     private long nodesWritten;
 
     /** Null unless a tree is being fetched. */
@@ -75,9 +89,9 @@ public final class MapStore implements Closeable {
         return store;
     }
 
-    /** A store that keeps nothing beyond the process. */
+    /** A store that keeps nothing beyond the process. It never spills, which would free nothing. */
     public static MapStore inMemory() {
-        return new MapStore(new MemoryEngine(), Memory.ofHeap());
+        return new MapStore(new MemoryEngine(), new Memory(Memory.ofHeap().cacheBytes(), Long.MAX_VALUE));
     }
 
     Memory memory() {
@@ -106,37 +120,50 @@ public final class MapStore implements Closeable {
         }
     }
 
-    /** The service has handed out its tree for a checkpoint, and {@link #writeCheckpoint} will follow. */
-    void onFrozen() {
-        hasFrozenTree = true;
+    /** Keeps the nodes of the service's present tree. */
+    Pins.Pin pin() {
+        return pins.open();
     }
 
-    void setMigrating(boolean migrating) {
-        isMigrating = migrating;
+    /** The service has handed out its tree for a checkpoint, and {@link #writeCheckpoint} will follow. */
+    void onFrozen() {
+        frozen = pin();
+    }
+
+    /** The service's tree after an operation. */
+    void onExecuted(Tree tree) {
+        liveWeight = weight(tree.size(), tree.bytes());
+    }
+
+    /** Whether the last checkpoint keeps much that the service has deleted since. */
+    public boolean hasShrunk() {
+        return baseWeight() - liveWeight >= SHRUNK_BYTES;
+    }
+
+    private long baseWeight() {
+        return base.map(root -> weight(root.size(), root.bytes())).orElse(0L);
+    }
+
+    private static long weight(long entries, long bytes) {
+        return bytes + ENTRY_OVERHEAD_BYTES * entries;
     }
 
     /** Makes the map at a checkpoint durable, by writing the nodes that have changed. Returns empty for an empty map. */
     public synchronized Optional<MapRoot> writeCheckpoint(SequenceNumber at, Tree tree) throws StoreException {
         base = write(tree, true, id -> roots.put(new Roots.Root(at, id), Roots.Status.WHOLE));
         baseAt = at;
-        hasFrozenTree = false;
+        pins.onCheckpoint(Objects.requireNonNullElseGet(frozen, this::pin));
+        frozen = null;
         return base;
     }
 
-    /**
-     * Writes the changed nodes between checkpoints, to free the heap. The service needs no earlier spill from then on. But a frozen
-     * tree may use the nodes of any of them, and so may a partial one, or a loop of a migration.
-     */
+    /** Writes the changed nodes between checkpoints, to free the heap. The service goes on from this tree. */
     synchronized void spill(SequenceNumber at, Tree tree) throws StoreException {
-        write(tree, false, id -> {
-            if (!hasFrozenTree
-                    && !isMigrating
-                    && roots.with(Roots.Status.PARTIAL).isEmpty()) {
-                roots.with(Roots.Status.SPILLED).forEach(earlier -> roots.put(earlier, Roots.Status.RELEASED));
-            }
-            roots.putSpilled(new Roots.Root(at, id));
-        });
-        attempt(this::collect);
+        pins.onSpill(write(tree, false, id -> roots.putSpilled(new Roots.Root(at, id)))
+                .map(root -> new Roots.Root(at, root.node())));
+        if (running == null) {
+            attempt(this::collect);
+        }
     }
 
     /** @param listRoot changes the roots, which are written together with the nodes */
@@ -174,44 +201,65 @@ public final class MapStore implements Closeable {
         health.check();
         baseAt = at;
         base = root;
-        hasFrozenTree = false;
+        pins = new Pins();
+        frozen = null;
+        running = null;
+        liveWeight = baseWeight();
+        if (root.isEmpty()) {
+            attempt(this::collectAll); // Only a state with a map is scrubbed, so nothing else might collect what an
+            // emptied one has left.
+            health.check();
+        }
         return root.map(found -> Tree.of(found, this::load)).orElseGet(() -> Tree.empty(this::load));
     }
 
     // --- garbage
 
-    /** Releases the trees below {@code from}, except those at {@code leased}, and begins to delete them. */
+    /** Releases the checkpoints and imports below {@code from}, except those at {@code leased}, and begins to delete them. Ends an import. */
     public synchronized void release(SequenceNumber from, List<SequenceNumber> leased) throws StoreException {
-        SequenceNumber lowest = from.isAfter(baseAt) ? baseAt : from;
-        List<Roots.Root> partial = roots.with(Roots.Status.PARTIAL);
-        // A partial tree may use nodes of any other, and cannot be searched for them.
-        if (!health.isUsable() || partial.stream().anyMatch(root -> !lowest.isAfter(root.at()))) {
+        if (!health.isUsable()) {
             return;
         }
-        running = null; // Frees the memory of an import that was given up.
-        List<Roots.Root> released = new ArrayList<>(partial);
-        for (Roots.Root root : roots.with(Roots.Status.WHOLE, Roots.Status.SPILLED)) {
-            if (lowest.isAfter(root.at()) && !leased.contains(root.at())) {
-                released.add(root);
-            }
-        }
-        if (!released.isEmpty()) {
-            released.forEach(root -> roots.put(root, Roots.Status.RELEASED));
-            attempt(() -> engine.write(List.of(roots.change()), false));
-        }
-        attempt(this::collect);
+        running = null;
+        SequenceNumber lowest = from.isAfter(baseAt) ? baseAt : from;
+        attempt(() -> {
+            release(roots.with(Roots.Status.WHOLE, Roots.Status.PARTIAL).stream()
+                    .filter(root -> lowest.isAfter(root.at()) && !leased.contains(root.at()))
+                    .toList());
+            collect();
+        });
     }
 
-    /** Returns whether no garbage is left. */
+    private void release(List<Roots.Root> trees) throws StoreException {
+        if (!trees.isEmpty()) {
+            trees.forEach(root -> roots.put(root, Roots.Status.RELEASED));
+            engine.write(List.of(roots.change()), false);
+        }
+    }
+
+    /** Releases the spills that nobody pins, and deletes a portion of the garbage. Returns whether none is left. Not during an import. */
     private boolean collect() throws StoreException {
+        List<Roots.Root> unpinned = new ArrayList<>(roots.with(Roots.Status.SPILLED));
+        unpinned.removeAll(pins.needed());
+        release(unpinned);
         long budget = COLLECTED_NODES + 2 * nodesWritten;
         nodesWritten = 0;
-        return new Collector(engine, nodes, roots, budget).run();
+        new Collector(engine, nodes, roots, budget).run();
+        releasedTrees = roots.with(Roots.Status.RELEASED).size();
+        return releasedTrees == 0;
     }
 
-    /** Checks a portion of the last checkpoint's map against its digests, and deletes a portion of the garbage. */
+    private void collectAll() throws StoreException {
+        boolean isDone = false;
+        while (!isDone) {
+            isDone = collect();
+        }
+    }
+
+    /** Checks a portion of the last checkpoint's map against its digests, and deletes a portion of the garbage. Ends an import. */
     public synchronized void scrub() throws StoreException {
         health.check();
+        running = null;
         attempt(() -> {
             collect();
             base.ifPresent(root -> scrubber.step(root, this::readAgain));
@@ -253,6 +301,7 @@ public final class MapStore implements Closeable {
             throws StoreException {
         List<StateEngine.Change> changes = new ArrayList<>();
         if (running == null) {
+            releaseAbandoned(target);
             // A half-deleted tree has whole nodes without their children, which would deceive the import.
             if (!collect()) {
                 return NodeImport.Progress.BUSY;
@@ -270,7 +319,27 @@ public final class MapStore implements Closeable {
         fetchedBytes.addAndGet(
                 arrived.values().stream().mapToLong(Bytes::length).sum());
         salvagedBytes.addAndGet(running.takeSalvagedBytes());
+        running = progress.isWhole() ? null : running;
         return progress;
+    }
+
+    /** Of the imports that were given up, two spare the next one most: the last, and the one that got furthest. */
+    private void releaseAbandoned(Roots.Root target) throws StoreException {
+        List<Roots.Root> abandoned = new ArrayList<>(roots.with(Roots.Status.PARTIAL));
+        abandoned.remove(target);
+        Roots.Root furthest = null;
+        Bytes reached = Bytes.EMPTY;
+        for (Roots.Root root : abandoned) {
+            Bytes key = NodeImport.firstMissingKey(nodes, root.id());
+            if (key.compareTo(reached) >= 0) {
+                furthest = root;
+                reached = key;
+            }
+        }
+        if (furthest != null) {
+            abandoned.removeAll(List.of(furthest, abandoned.get(abandoned.size() - 1)));
+            release(abandoned);
+        }
     }
 
     private void setAsideIfCorrupt() throws StoreException {
@@ -346,6 +415,11 @@ public final class MapStore implements Closeable {
                 scrubber.rounds(),
                 health.damages(),
                 !health.isUsable());
+    }
+
+    /** How many released trees waited for the collector after its last round. */
+    public int releasedTrees() {
+        return releasedTrees;
     }
 
     /** Waits for the write under way, and closes the engine. */

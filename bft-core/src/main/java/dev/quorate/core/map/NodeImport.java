@@ -97,6 +97,19 @@ public final class NodeImport {
         return new Progress(wanted, !unexamined.isEmpty(), isWhole);
     }
 
+    /** How far an import of this tree has got: all that lies before this key is whole. */
+    static Bytes firstMissingKey(NodeTable nodes, NodeId root) throws StoreException {
+        Optional<Node> node = nodes.partial(root).map(Node::parse);
+        for (int entry = 0; node.isPresent() && entry < node.get().count(); entry++) {
+            if (node.get().isChild(entry)
+                    && nodes.whole(node.get().childId(entry)).isEmpty()) {
+                Bytes below = firstMissingKey(nodes, node.get().childId(entry));
+                return below.isEmpty() ? node.get().key(entry) : below;
+            }
+        }
+        return Bytes.EMPTY;
+    }
+
     /** How many bytes came from the records that were set aside, since the last call. */
     long takeSalvagedBytes() {
         long bytes = salvagedBytes;

@@ -52,6 +52,11 @@ final class NodeTable {
         return cached != null ? Optional.of(cached) : whole(id).map(Node::parse);
     }
 
+    Optional<Node> wholeOrPartial(NodeId id) throws StoreException {
+        Optional<Node> whole = peek(id);
+        return whole.isPresent() ? whole : partial(id).map(Node::parse);
+    }
+
     Optional<Bytes> whole(NodeId id) throws StoreException {
         return read(WHOLE, id);
     }

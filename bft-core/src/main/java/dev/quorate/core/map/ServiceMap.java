@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** The present state of a {@link dev.quorate.core.MapService}: its tree, and its fields if it has any. For the service's thread. */
 public final class ServiceMap {
@@ -96,6 +97,9 @@ public final class ServiceMap {
     /** The budget of the call that is running; null between calls. Other threads may see either. */
     private Budget running;
 
+    /** That of the migration that is running, whose writes a view shows at once; null if there is none. */
+    private Pins.Pin migrating;
+
     private List<Change> lastWrites = List.of();
 
     /** That of the last batch. */
@@ -118,21 +122,39 @@ public final class ServiceMap {
     public byte[] transact(Operation operation, Body body) throws Exception {
         CallRules rules = operation.rules();
         Budget budget = new Budget(rules.limits());
-        Transaction transaction = Transaction.writing(tree, operation.sequenceNumber(), budget);
-        try {
-            byte[] result = Objects.requireNonNull(
-                    contain(rules, budget, () -> body.run(transaction)), "the service returned null");
-            if (!transaction.changes().isEmpty()) {
-                requireFit(result, rules);
-            }
-            tree = transaction.end();
+        Consumer<Tree> afterWrite = budget.boundsNodes() ? next -> {} : this::spillWithin;
+        try (Pins.Pin pin = store.pin()) {
+            Transaction transaction = Transaction.writing(tree, operation.sequenceNumber(), budget, afterWrite, pin);
+            byte[] result = commit(transaction, pin, () -> {
+                byte[] returned = Objects.requireNonNull(
+                        contain(rules, budget, () -> body.run(transaction)), "the service returned null");
+                if (!transaction.changes().isEmpty()) {
+                    requireFit(returned, rules);
+                }
+                return returned;
+            });
             history.add(operation.sequenceNumber(), transaction.changes());
             lastWrites = transaction.changes();
             return result;
         } catch (Transaction.LimitException e) {
             throw new OperationRefusedException(e.getMessage());
-        } finally {
+        }
+    }
+
+    /** Keeps the writes of a transaction, unless its body throws. */
+    private <T> T commit(Transaction transaction, Pins.Pin beginning, Callable<T> body) throws Exception {
+        Tree before = tree;
+        try {
+            T result = body.call();
+            tree = transaction.end();
+            return result;
+        } catch (Exception | Error e) {
             transaction.end();
+            tree = before;
+            if (beginning.hasSeenSpill()) {
+                spill(before); // The last spill has to be the one on which the service builds.
+            }
+            throw e;
         }
     }
 
@@ -183,30 +205,42 @@ public final class ServiceMap {
 
     /** Runs a migration after the last batch. If it throws, the map stays as it was. Watches see a gap, if there are any writes. */
     public void migrate(Migration migration) throws Exception {
-        Tree before = tree;
-        long handedOverBefore = handedOverBytes;
-        Transaction transaction = Transaction.migrating(tree, position, this::onMigrated);
-        store.setMigrating(true);
-        try {
-            migration.run(transaction);
-        } catch (Exception | AssertionError e) {
-            tree = before; // No spill was released meanwhile, so all its nodes are there.
-            handedOverBytes = handedOverBefore;
-            throw e;
+        try (Pins.Pin pin = store.pin()) {
+            Transaction transaction = Transaction.migrating(tree, position, this::onMigrated, pin);
+            migrating = pin;
+            commit(transaction, pin, () -> {
+                migration.run(transaction);
+                return null;
+            });
         } finally {
-            store.setMigrating(false);
-            transaction.end();
+            migrating = null;
         }
     }
 
     private void onMigrated(Tree next) {
         tree = next;
         history.startOver(position);
+        spillWithin(next);
+    }
+
+    private void spillWithin(Tree next) {
         try {
-            afterOperation(position);
+            spillIfLarge(next);
         } catch (StoreException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void spillIfLarge(Tree next) throws StoreException {
+        store.check();
+        if (next.changedBytes() - handedOverBytes > store.memory().unwrittenBytes()) {
+            spill(next);
+        }
+    }
+
+    private void spill(Tree next) throws StoreException {
+        handedOverBytes = next.changedBytes();
+        store.spill(position, next);
     }
 
     /** The position of the last batch that a replica has begun; 0 outside of a replica. */
@@ -217,6 +251,7 @@ public final class ServiceMap {
     /** The map as it is now, read-only. Within a call, it counts against that call's budget. */
     public StateMap view() {
         Budget budget = running;
+        Optional.ofNullable(migrating).ifPresent(pin -> pin.lend(tree));
         return Transaction.reading(tree, budget != null && budget.isOfThisThread() ? budget : Budget.unlimited());
     }
 
@@ -286,10 +321,6 @@ public final class ServiceMap {
     /** The present tree, for a checkpoint. */
     public Tree freezeTree() {
         store.onFrozen();
-        return handOver();
-    }
-
-    private Tree handOver() {
         handedOverBytes = tree.changedBytes();
         return tree;
     }
@@ -297,10 +328,8 @@ public final class ServiceMap {
     /** Between operations: throws if the last one has met a fault, and writes the changes if they take too much heap. */
     public void afterOperation(SequenceNumber at) throws StoreException {
         position = at;
-        store.check();
-        if (tree.changedBytes() - handedOverBytes > store.memory().unwrittenBytes()) {
-            store.spill(at, handOver());
-        }
+        store.onExecuted(tree);
+        spillIfLarge(tree);
     }
 
     /** Replaces the map by that of a checkpoint, and the fields by all that is left in {@code fields}. */

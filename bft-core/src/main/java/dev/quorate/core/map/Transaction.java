@@ -4,6 +4,7 @@ import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -35,27 +36,39 @@ final class Transaction implements StateMap {
     private int writes;
     private long writtenBytes;
 
-    /** Gets the tree after each write of a migration; null for an operation. */
-    private final Consumer<Tree> migrated;
+    /** A migration may write any amount, and keeps no list of its changes. */
+    private final boolean isMigration;
 
-    private Transaction(Tree tree, SequenceNumber at, Budget budget, Consumer<Tree> migrated) {
-        this.budget = budget;
-        this.migrated = migrated;
+    private final Consumer<Tree> afterWrite;
+
+    /** Gets each tree that a range reads. */
+    private final Consumer<Tree> lender;
+
+    private Transaction(
+            Tree tree,
+            SequenceNumber at,
+            Budget budget,
+            boolean isMigration,
+            Consumer<Tree> afterWrite,
+            Consumer<Tree> lender) {
         this.tree = tree;
         this.at = at;
+        this.budget = budget;
+        this.isMigration = isMigration;
+        this.afterWrite = afterWrite;
+        this.lender = lender;
     }
 
-    static Transaction writing(Tree tree, SequenceNumber at, Budget budget) {
-        return new Transaction(tree, Objects.requireNonNull(at), budget, null);
+    static Transaction writing(Tree tree, SequenceNumber at, Budget budget, Consumer<Tree> afterWrite, Pins.Pin pin) {
+        return new Transaction(tree, Objects.requireNonNull(at), budget, false, afterWrite, pin::lend);
     }
 
-    /** A migration may read and write any amount. It keeps no list of its changes. */
-    static Transaction migrating(Tree tree, SequenceNumber at, Consumer<Tree> afterWrite) {
-        return new Transaction(tree, Objects.requireNonNull(at), Budget.unlimited(), afterWrite);
+    static Transaction migrating(Tree tree, SequenceNumber at, Consumer<Tree> afterWrite, Pins.Pin pin) {
+        return new Transaction(tree, Objects.requireNonNull(at), Budget.unlimited(), true, afterWrite, pin::lend);
     }
 
     static Transaction reading(Tree tree, Budget budget) {
-        return new Transaction(tree, null, budget, null);
+        return new Transaction(tree, null, budget, false, written -> {}, read -> {});
     }
 
     /** Returns the tree with all writes. Later reads and writes throw. */
@@ -107,11 +120,10 @@ final class Transaction implements StateMap {
     }
 
     private void onWritten(Bytes key, Optional<Bytes> value) {
-        if (migrated == null) {
+        if (!isMigration) {
             changes.add(new Change(at, key.compact(), value.map(Bytes::compact)));
-        } else {
-            migrated.accept(tree);
         }
+        afterWrite.accept(tree);
     }
 
     private void count(int bytes) {
@@ -119,7 +131,7 @@ final class Transaction implements StateMap {
         if (at == null) {
             throw new IllegalStateException("the map can be changed only while an operation is executed");
         }
-        if (migrated != null) {
+        if (isMigration) {
             return;
         }
         require(writes + 1L, MAX_WRITES, "writes in one operation");
@@ -139,25 +151,30 @@ final class Transaction implements StateMap {
         Objects.requireNonNull(from, "from");
         Objects.requireNonNull(to, "to");
         Tree now = tree;
+        lender.accept(now);
         return () -> {
             requireOpen();
             budget.onRead(0);
-            return whileOpen(now.range(from, to));
+            return whileOpen(now, now.range(from, to));
         };
     }
 
-    private Iterator<Entry> whileOpen(Iterator<Entry> entries) {
+    /** The iterator refers to its tree to the end, because that keeps the tree pinned. */
+    private Iterator<Entry> whileOpen(Tree read, Iterator<Entry> entries) {
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
                 requireOpen();
-                return entries.hasNext();
+                boolean hasNext = entries.hasNext();
+                Reference.reachabilityFence(read);
+                return hasNext;
             }
 
             @Override
             public Entry next() {
                 requireOpen();
                 Entry entry = entries.next();
+                Reference.reachabilityFence(read);
                 budget.onRead(entry.key().length() + entry.value().length());
                 return entry;
             }

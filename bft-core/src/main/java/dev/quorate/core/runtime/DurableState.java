@@ -10,6 +10,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.DiskUse;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.OpenedStore;
@@ -70,6 +71,10 @@ final class DurableState implements Closeable {
 
     StateEngine openEngine() throws StoreException {
         return store.openEngine();
+    }
+
+    Optional<DiskUse> inspect() throws StoreException {
+        return store.inspect();
     }
 
     boolean isFirstStart() {

@@ -16,9 +16,11 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.DiskUse;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.Finding;
 import dev.quorate.core.storage.MemoryStore;
+import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
@@ -356,6 +358,11 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /** Returns when a state is durable. For one other thread at a time. */
     public void keep(SequenceNumber at, StateImage image) throws StoreException {
         store.keep(at, image);
+    }
+
+    /** See {@link ReplicaStore#inspect}. For one other thread at a time. */
+    public Optional<DiskUse> inspectStore() throws StoreException {
+        return store.inspect();
     }
 
     /** Makes the UI that the protocol has asked for. */

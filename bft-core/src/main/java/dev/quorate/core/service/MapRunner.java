@@ -36,7 +36,7 @@ public final class MapRunner {
                 return Optional.empty();
             }
             store().scrub();
-            return Optional.of(new Event.Scrubbed());
+            return Optional.of(new Event.Scrubbed(store().hasShrunk()));
         } catch (MapDamagedException e) {
             return Optional.of(new Event.StateDamaged(e.getMessage()));
         }
@@ -57,6 +57,11 @@ public final class MapRunner {
     /** Empty if the service has no map. */
     public Optional<MapStatistics> statistics() {
         return map.map(own -> own.store().statistics());
+    }
+
+    /** See {@link MapStore#releasedTrees}. */
+    public int releasedTrees() {
+        return map.map(own -> own.store().releasedTrees()).orElse(0);
     }
 
     /** Whether the map has met a fault, so that what the service has just returned or thrown means nothing. */

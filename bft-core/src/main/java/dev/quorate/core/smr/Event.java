@@ -208,8 +208,12 @@ public sealed interface Event {
      */
     record StateDamaged(String reason) implements Event {}
 
-    /** The step that {@link Effect.Scrub} asked for has found no damage. */
-    record Scrubbed() implements Event {}
+    /**
+     * The step that {@link Effect.Scrub} asked for has found no damage.
+     *
+     * @param hasShrunk whether a checkpoint would free much room
+     */
+    record Scrubbed(boolean hasShrunk) implements Event {}
 
     /** The nodes that {@link Effect.ReadNodes} asked for, one after the other; empty if one is not there. */
     record NodesRead(NodeRequest request, Bytes content) implements Event {}

@@ -7,10 +7,12 @@ import dev.quorate.core.storage.disk.Disk;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +39,8 @@ public final class FileStore implements ReplicaStore {
     private final StoreException interrupted;
 
     private volatile LogFiles log;
+    private volatile boolean usesRocksDb;
+
     private volatile StoreException failure;
     private volatile boolean closed;
 
@@ -102,7 +106,9 @@ public final class FileStore implements ReplicaStore {
             throw e;
         } catch (IOException e) {
             throw new StoreException(
-                    Reason.FAILED, "cannot open the store in " + disk + ": " + PrivateFiles.explain(e), e);
+                    Reason.FAILED,
+                    "cannot open the store in " + disk + ": " + PrivateFiles.explain(e) + lackOfRoom(disk),
+                    e);
         }
     }
 
@@ -152,7 +158,10 @@ public final class FileStore implements ReplicaStore {
                     entries.add(RawEntry.of(entry));
                 }
             }
-            attempt(() -> log.writer().append(entries));
+            attempt(() -> {
+                log.writer().append(entries);
+                disk.requirePresent(log.writer().fileName());
+            });
         }
     }
 
@@ -266,12 +275,31 @@ public final class FileStore implements ReplicaStore {
     public StateEngine openEngine() throws StoreException {
         checkOpen();
         try {
-            return engines.open(disk, settings);
+            StateEngine engine = engines.open(disk, settings);
+            usesRocksDb = !(engine instanceof JournalEngine);
+            return engine;
         } catch (StoreException e) {
             throw e;
         } catch (IOException e) {
             throw failed(disk, e);
         }
+    }
+
+    @Override
+    public Optional<DiskUse> inspect() throws StoreException {
+        synchronized (logLock) {
+            checkUsable();
+            attempt(() -> {
+                for (String name :
+                        List.of(Layout.IDENTITY, Layout.MARK, log.writer().fileName())) {
+                    disk.requirePresent(name);
+                }
+                if (usesRocksDb) {
+                    disk.requirePresent(Layout.ROCKSDB);
+                }
+            });
+        }
+        return useOf(disk);
     }
 
     @Override
@@ -333,13 +361,32 @@ public final class FileStore implements ReplicaStore {
         }
     }
 
+    private static String lackOfRoom(Disk disk) {
+        return useOf(disk)
+                .filter(DiskUse::isLow)
+                .map(use -> ". If the disk is full, make room: " + use)
+                .orElse("");
+    }
+
+    private static Optional<DiskUse> useOf(Disk disk) {
+        return disk instanceof DirectoryDisk local ? DiskUse.of(local.directory()) : Optional.empty();
+    }
+
     static StoreException failed(Disk disk, IOException cause) {
         String why = cause == null ? "interrupted" : PrivateFiles.explain(cause);
+        String advice;
+        if (cause instanceof NoSuchFileException) {
+            advice =
+                    "Its files were deleted or unmounted while it ran. Find out why. Then start the replica again: without them, it rejoins";
+        } else if (cause != null && disk instanceof DirectoryDisk local) {
+            advice = DiskUse.advice(local.directory());
+        } else {
+            advice = "Stop the replica, see that the disk works and has room, and start the replica again";
+        }
         return new StoreException(
                 Reason.FAILED,
-                "the store in " + disk + " failed (" + why + "). Unacknowledged writes may be lost, and"
-                        + " nothing more is stored. Stop the replica, see that the"
-                        + " disk works and has room, and start the replica again",
+                "the store in " + disk + " failed (" + why
+                        + "). Unacknowledged writes may be lost, and nothing more is stored. " + advice,
                 cause);
     }
 }

@@ -70,6 +70,11 @@ final class LogWriter implements Closeable {
         return state;
     }
 
+    /** The name of the file that it appends to. */
+    String fileName() {
+        return Layout.segment(number);
+    }
+
     /** Appends a group and returns when it is as durable as it is to be; with one sync, or two if it needs a new segment. */
     void append(List<RawEntry> group) throws IOException {
         append(group, syncing);

@@ -4,6 +4,7 @@ import dev.quorate.core.MessageSizes;
 import dev.quorate.core.SequenceNumber;
 import java.io.Closeable;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one replica remembers: a log of records in the order in which they were appended, a few named cells of which the
@@ -64,6 +65,16 @@ public interface ReplicaStore extends Closeable {
      */
     default StateEngine openEngine() throws StoreException {
         return new NoEngine();
+    }
+
+    /**
+     * Checks that the store's files are still there, and measures them. A replica calls this every few seconds, on a thread of its own.
+     *
+     * @return empty if the store cannot tell, as by default
+     * @throws StoreException if the store is gone. That stops the replica
+     */
+    default Optional<DiskUse> inspect() throws StoreException {
+        return Optional.empty();
     }
 
     /** Makes everything durable and gives up the right to use the store. Closing again does nothing. */

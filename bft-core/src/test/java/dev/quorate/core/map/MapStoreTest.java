@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MapStoreTest {
@@ -296,6 +297,53 @@ class MapStoreTest {
         side.store.release(source.at(), List.of());
 
         assertThat(side.engine.nodes()).isEqualTo(source.nodes());
+    }
+
+    @Test
+    void aTransferThatIsSlowerThanTheWritesKeepsThreeTargetsAtMost() throws StoreException {
+        Side source = new Side(1, 1500).checkpoint(3000, 0);
+        Side side = new Side(2, 1);
+        for (int round = 0; round < 20; round++) {
+            side.fetch(source.checkpoint(1000, 0), 8);
+        }
+
+        assertThat(side.engine.nodes()).hasSizeBetween(100, 2 * source.nodes().size());
+    }
+
+    @Test
+    void shortAttemptsDoNotCostWhatALongOneHasFetched() throws StoreException {
+        Side source = new Side(1, 3000).checkpoint(3000, 0);
+        Side side = new Side(2, 1);
+        List<NodeId> fetched = side.fetch(source, 40);
+        for (int round = 0; round < 6; round++) {
+            side.fetch(source.checkpoint(20, 0), 2);
+        }
+
+        assertThat(fetched.size()).isBetween(200, source.nodes().size() - 100);
+        assertThat(side.fetch(source).stream()
+                        .filter(id -> !id.hasChildren())
+                        .filter(fetched::contains)
+                        .count())
+                .isLessThan(40);
+        side.install(source);
+        assertThat(entries(side.tree)).isEqualTo(entries(source.writes.model));
+    }
+
+    @Test
+    @Tag("long")
+    void whatAnEmptiedMapHasLeftIsDeletedAtTheNextStart() throws StoreException {
+        Side side = new Side(1, 100_000).checkpoint(30_000, 0);
+        side.reopen();
+        side.install(side);
+        SequenceNumber emptied = side.at().next();
+        side.store.writeCheckpoint(emptied, Tree.empty(side.store::load));
+        side.store.release(emptied, List.of());
+        assertThat(side.store.releasedTrees()).isEqualTo(1);
+
+        side.reopen();
+        side.store.install(emptied, Optional.empty());
+
+        assertThat(side.engine.nodes()).isEmpty();
     }
 
     @Test

@@ -57,7 +57,7 @@ class LevelsTest {
     private static final List<String> SEALED = List.of(
             "5701d871934ac05fe2dcba07739cca5d95878dbf2355e0a32b75abbe47c72a6c",
             "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52",
-            "36966c0e788d6a55980624b14787dea86e4887901a7dae3baefeb83763291ec5");
+            "4951c4c454c9e0a201c088a0da37612349a142e2b995c683a74474c8367f0e4e");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"

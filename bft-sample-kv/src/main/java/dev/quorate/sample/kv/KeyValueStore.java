@@ -2,6 +2,7 @@ package dev.quorate.sample.kv;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -57,7 +58,7 @@ public final class KeyValueStore extends MapService {
      * with a constructor keeps using it, even after it has migrated.
      *
      * @param maxStoreBytes the quota: keys, values, and {@link KvLimits#ENTRY_OVERHEAD_BYTES} for each entry. Replicas with
-     *     different quotas refuse each other, or below level 3 notice that at the first checkpoint
+     *     different quotas refuse each other, or below level 3 notice that at the first checkpoint. {@link Limit#QUOTA_MIB} replaces it
      */
     public static KeyValueStore onMap(long maxStoreBytes) {
         return new KeyValueStore(maxStoreBytes, true, false);
@@ -96,7 +97,7 @@ public final class KeyValueStore extends MapService {
             return ResultFormat.encode(
                     decoded instanceof Migrate
                             ? new Count(migration.step(state))
-                            : entries(state).execute(decoded, operation.sequenceNumber()));
+                            : entries(operation, state).execute(decoded, operation.sequenceNumber()));
         } catch (FormatException e) {
             return ResultFormat.encode(new Refused(Reason.INVALID_OPERATION));
         }
@@ -108,7 +109,7 @@ public final class KeyValueStore extends MapService {
         if (!(OperationFormat.decode(operation.bytes()) instanceof Get get)) {
             throw new UnsupportedOperationException("only a get can be read without being ordered");
         }
-        return entries(state).read(get.key());
+        return entries(operation, state).read(get.key());
     }
 
     /** Every client may read every key, so it may have every proof. */
@@ -130,8 +131,10 @@ public final class KeyValueStore extends MapService {
         return true;
     }
 
-    private Entries entries(StateMap state) {
-        return new Entries(migration.over(state), maxStoreBytes);
+    /** The cluster may have set another quota. A store on the heap ignores it, because its heap was sized for the first one. */
+    private Entries entries(Operation operation, StateMap state) {
+        long quota = (long) operation.rules().limits().get(Limit.QUOTA_MIB) << 20;
+        return new Entries(migration.over(state), quota > 0 && isMigrated() ? quota : maxStoreBytes);
     }
 
     @Override

@@ -178,7 +178,10 @@ public final class KvClient implements AutoCloseable {
         try {
             KvResult result = ResultFormat.decode(Bytes.wrap(answer));
             if (result instanceof Refused refused) {
-                throw new KvException("the store refused the operation: " + refused.reason());
+                throw new KvException("the store refused the operation: " + refused.reason()
+                        + (refused.reason() == KvResult.Reason.STORE_FULL
+                                ? ". Delete entries, or raise its quota with 'kv limits set DIR quotaMib=N'"
+                                : ""));
             }
             if (!expected.isInstance(result)) {
                 throw new KvException("the cluster answered " + result + "; does it run another service?");

@@ -63,6 +63,20 @@ class KeyValueStoreTest {
     }
 
     @Test
+    void theClustersQuotaReplacesTheStoresOwn() throws Exception {
+        Put put = new Put(Bytes.fromHex("01"), Bytes.wrap(new byte[1000]));
+        Operation operation =
+                new Operation(new ClientId(0), new SequenceNumber(2), Bytes.wrap(OperationFormat.encode(put)));
+        Operation raised =
+                operation.withRules(new CallRules(3, Limits.defaults().with(Limit.QUOTA_MIB, 1)));
+
+        assertThat(ResultFormat.decode(Bytes.wrap(KeyValueStore.onMap(500).execute(operation))))
+                .isInstanceOf(KvResult.Refused.class);
+        assertThat(ResultFormat.decode(Bytes.wrap(KeyValueStore.onMap(500).execute(raised))))
+                .isEqualTo(new KvResult.Done());
+    }
+
+    @Test
     void aHaltCanNameTheOperation() {
         assertThat(methodOf(OperationFormat.encode(new Get(Bytes.fromHex("01")))))
                 .contains("get");

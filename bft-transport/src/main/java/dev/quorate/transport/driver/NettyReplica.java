@@ -25,6 +25,7 @@ import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.TransportLimits;
+import dev.quorate.transport.metrics.DiskMetrics;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import dev.quorate.transport.metrics.UsigMetrics;
 import dev.quorate.transport.report.ReplicaReports;
@@ -59,6 +60,7 @@ public final class NettyReplica implements ControlledReplica {
 
     private static final Duration HEALTH_LOG_PERIOD = Duration.ofSeconds(1);
     private static final Duration CROSS_CHECK_PERIOD = Duration.ofSeconds(1);
+    private static final Duration DISK_PERIOD = Duration.ofSeconds(3);
 
     /** @param mayStop opens when the protocol is ready to stop, or has ended */
     private record InEpoch(Rounds rounds, ReplicaNetwork network, CountDownLatch mayStop) {}
@@ -127,6 +129,8 @@ public final class NettyReplica implements ControlledReplica {
         replica.channels.every(CROSS_CHECK_PERIOD, replica.driver::crossCheck);
         replica.reports.start();
         replica.lanes.start();
+        replica.driver.disk().inspect();
+        replica.channels.every(DISK_PERIOD, replica.driver.disk()::inspect);
         replica.thread.start();
         return replica;
     }
@@ -369,7 +373,11 @@ public final class NettyReplica implements ControlledReplica {
     /** What has been counted since the replica started. */
     public ReplicaMetrics metrics() {
         UsigMeter meter = lifecycle.usigMeter();
-        return reports.metrics(new UsigMetrics(meter.uis(), driver.usig().busyTime(), meter.writes()));
+        return reports.metrics(
+                new UsigMetrics(meter.uis(), driver.usig().busyTime(), meter.writes()),
+                new DiskMetrics(
+                        driver.disk().use(),
+                        lifecycle.current().core().service().maps().releasedTrees()));
     }
 
     @Override

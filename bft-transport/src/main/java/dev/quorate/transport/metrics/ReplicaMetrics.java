@@ -23,6 +23,7 @@ import java.util.Map;
  * @param listenerCallsLeftOut because the listener was too slow
  * @param signaturesVerified for the first time: what has been seen before costs nothing
  * @param usig what its trusted counter has done
+ * @param disk the room that its store takes
  */
 public record ReplicaMetrics(
         Map<RejectionReason, Long> rejections,
@@ -39,12 +40,49 @@ public record ReplicaMetrics(
         long checkpointStalls,
         long listenerCallsLeftOut,
         long signaturesVerified,
-        UsigMetrics usig) {
+        UsigMetrics usig,
+        DiskMetrics disk) {
     public ReplicaMetrics {
         rejections = Collections.unmodifiableMap(new EnumMap<>(rejections));
     }
 
-    /** Of a replica without a USIG. */
+    /** Of a replica without a store. */
+    public ReplicaMetrics(
+            Map<RejectionReason, Long> rejections,
+            long framesReceived,
+            long bytesReceived,
+            long framesSent,
+            long bytesSent,
+            long framesDropped,
+            long framesWithoutChannel,
+            long connections,
+            long batchesCommitted,
+            long requestsExecuted,
+            long equivocations,
+            long checkpointStalls,
+            long listenerCallsLeftOut,
+            long signaturesVerified,
+            UsigMetrics usig) {
+        this(
+                rejections,
+                framesReceived,
+                bytesReceived,
+                framesSent,
+                bytesSent,
+                framesDropped,
+                framesWithoutChannel,
+                connections,
+                batchesCommitted,
+                requestsExecuted,
+                equivocations,
+                checkpointStalls,
+                listenerCallsLeftOut,
+                signaturesVerified,
+                usig,
+                DiskMetrics.NONE);
+    }
+
+    /** Of a replica without a store and a USIG. */
     public ReplicaMetrics(
             Map<RejectionReason, Long> rejections,
             long framesReceived,

@@ -9,6 +9,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.transport.channel.Rejections;
 import dev.quorate.transport.channel.Traffic;
+import dev.quorate.transport.metrics.DiskMetrics;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import dev.quorate.transport.metrics.UsigMetrics;
 import java.util.List;
@@ -97,7 +98,7 @@ public final class ReplicaReports {
         return notices.fetchingState();
     }
 
-    public synchronized ReplicaMetrics metrics(UsigMetrics usig) {
+    public synchronized ReplicaMetrics metrics(UsigMetrics usig, DiskMetrics disk) {
         return new ReplicaMetrics(
                 rejections.counts(),
                 traffic.framesReceived(),
@@ -113,7 +114,8 @@ public final class ReplicaReports {
                 notices.checkpointStalls(),
                 listener.map(ListenerThread::leftOut).orElse(0L),
                 signatures.getAsLong(),
-                usig);
+                usig,
+                disk);
     }
 
     /** The replica has been closed: waits for the listener's last calls. */

@@ -8,6 +8,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.storage.DiskUse;
 import dev.quorate.transport.NettyRuntime;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -45,6 +46,7 @@ final class StatusMeters {
         versions();
         positions();
         map();
+        disk();
         traffic();
         usig();
     }
@@ -157,6 +159,24 @@ final class StatusMeters {
         mapCounter("quorate.map.salvaged.bytes", "Bytes of nodes from a damaged engine", MapStatistics::salvagedBytes);
         mapCounter("quorate.map.scrubbed.bytes", "Bytes checked in the background", MapStatistics::scrubbedBytes);
         mapCounter("quorate.map.scrub.rounds", "How often the whole map was checked", MapStatistics::scrubRounds);
+    }
+
+    /** The sizes are not a number if the store cannot tell, so that no alert fires. */
+    private void disk() {
+        gauge("quorate.store.bytes", "Length of the store's files", () -> ofDisk(DiskUse::usedBytes));
+        gauge("quorate.disk.free.bytes", "Free room on the store's disk", () -> ofDisk(DiskUse::freeBytes));
+        gauge(
+                "quorate.disk.needed.bytes",
+                "Free room that the replica needs to start and to delete data",
+                () -> ofDisk(DiskUse::neededBytes));
+        gauge(
+                "quorate.map.released.trees",
+                "Old versions of the map that wait to be deleted",
+                () -> metrics().disk().releasedTrees());
+    }
+
+    private double ofDisk(ToDoubleFunction<DiskUse> value) {
+        return metrics().disk().use().map(value::applyAsDouble).orElse(Double.NaN);
     }
 
     private void traffic() {

@@ -1,6 +1,7 @@
 package dev.quorate.monitor;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.storage.DiskUse;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.ReplicaStore;
@@ -9,6 +10,7 @@ import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import io.micrometer.core.instrument.Timer;
 import java.util.List;
+import java.util.Optional;
 
 /** A store that takes the time of what a replica waits for. */
 record TimedStore(ReplicaStore store, Timer appends, Timer checkpoints) implements ReplicaStore {
@@ -49,6 +51,11 @@ record TimedStore(ReplicaStore store, Timer appends, Timer checkpoints) implemen
     @Override
     public StateEngine openEngine() throws StoreException {
         return store.openEngine();
+    }
+
+    @Override
+    public Optional<DiskUse> inspect() throws StoreException {
+        return store.inspect();
     }
 
     @Override

@@ -3,50 +3,63 @@ package dev.quorate.core.smr.checkpoint;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
+import java.util.List;
 
 /** Has the engine delete the maps of states that nobody needs, and scrub the current one. Idle unless a state has a map. */
 public final class MapUpkeep {
     /** The status intervals between two steps of scrubbing. */
     static final int SCRUB_TICKS = 10;
 
+    private static final Effect.ReleaseMaps NOTHING = new Effect.ReleaseMaps(SequenceNumber.ZERO, List.of());
+
     private final Checkpoints checkpoints;
     private final StateTransfer transfer;
     private final Effects effects;
 
     /** The store has discarded what lies below this. */
-    private SequenceNumber discarded = SequenceNumber.ZERO;
+    private SequenceNumber discarded;
 
+    private Effect.ReleaseMaps lastRelease = NOTHING;
     private int ticks;
     private boolean isScrubbing;
 
-    public MapUpkeep(Checkpoints checkpoints, StateTransfer transfer, Effects effects) {
+    /** @param begin where the epoch begins */
+    public MapUpkeep(SequenceNumber begin, Checkpoints checkpoints, StateTransfer transfer, Effects effects) {
+        this.discarded = begin;
         this.checkpoints = checkpoints;
         this.transfer = transfer;
         this.effects = effects;
     }
 
-    /**
-     * The store has discarded what lies below {@code stable}, but a restart needs its newest state. Nothing is released during a
-     * transfer, whose state is in the store only at its end.
-     */
+    /** The store has discarded what lies below {@code stable}. */
     public void onDiscarded(SequenceNumber stable) {
         discarded = stable;
+        release();
+    }
+
+    /** A state is installed. The next transfer may begin before the next tick, and a damaged map has ignored the last release. */
+    public void onInstalled() {
+        lastRelease = NOTHING;
+        release();
+    }
+
+    /**
+     * Tells the engine if what is needed has changed. A restart needs the newest stored state, even below the stable checkpoint. Nothing is
+     * released during a transfer, whose state is in the store only at its end.
+     */
+    private void release() {
         HeldStates states = checkpoints.states();
-        if (states.hasHeldMap() && !transfer.isRunning()) {
-            SequenceNumber from = stable.isAfter(states.stored()) ? states.stored() : stable;
-            effects.add(new Effect.ReleaseMaps(from, states.leased()));
+        SequenceNumber from = discarded.isAfter(states.stored()) ? states.stored() : discarded;
+        Effect.ReleaseMaps release = new Effect.ReleaseMaps(from, states.leased());
+        if (states.hasHeldMap() && !transfer.isRunning() && !release.equals(lastRelease)) {
+            lastRelease = release;
+            effects.add(release);
         }
     }
 
-    /** A state is stored. If it came too late for the last release, no further checkpoint may follow on an idle cluster. */
-    public void onStored(SequenceNumber at) {
-        if (!at.isAfter(discarded)) {
-            onDiscarded(discarded);
-        }
-    }
-
-    /** A status interval has passed. */
+    /** A status interval has passed. A state may have been stored late, or a lease may have ended, even on an idle cluster. */
     public void onTick() {
+        release();
         boolean hasUsableMap = checkpoints.states().hasHeldMap() && !transfer.isRunning() && !checkpoints.hasDiverged();
         if (hasUsableMap && !isScrubbing && ++ticks == SCRUB_TICKS) {
             ticks = 0;

@@ -187,10 +187,11 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.onExecuted(executed);
         } else if (event instanceof Event.SnapshotTaken snapshot) {
             parts.checkpoints.complete(snapshot);
-            parts.mapUpkeep.onStored(snapshot.sequenceNumber());
+
             parts.queries.onCheckpoint();
         } else if (event instanceof Event.StateInstalled) {
             boolean mended = parts.stateTransfer.onInstalled();
+            parts.mapUpkeep.onInstalled();
             proposer().continueAfter(proposed());
             if (mended) {
                 parts.restored();
@@ -236,8 +237,11 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.stateSource.onRead(fetch, read.content());
         } else if (event instanceof Event.NodesImported imported) {
             parts.stateTransfer.onImported(imported);
-        } else if (event instanceof Event.Scrubbed) {
+        } else if (event instanceof Event.Scrubbed scrubbed) {
             parts.mapUpkeep.onScrubbed();
+            if (scrubbed.hasShrunk() && parts.isPrimary() && !parts.filling.isBusy()) {
+                parts.filling.begin(parts.execution.executed());
+            }
         } else if (event instanceof Event.StateDamaged damaged) {
             parts.mapUpkeep.onScrubbed();
             parts.stateTransfer.onDamaged(damaged.reason());

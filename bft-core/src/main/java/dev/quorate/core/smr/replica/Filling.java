@@ -14,7 +14,8 @@ import dev.quorate.core.wire.Batches;
  * {@linkplain Batch#MARKER marker}. Below, it fills each position, with a null batch if no request waits.
  *
  * <p>A replica needs a checkpoint to {@linkplain OrderlyStop stop}, and a client to get a proof or a backup. Replicas also need one
- * if views keep changing: each view adds to memory and store, and only a stable checkpoint lets them drop that.
+ * if views keep changing: each view adds to memory and store, and only a stable checkpoint lets them drop that. The same holds for
+ * what a service has deleted from its map.
  *
  * <p>Budget: a checkpoint costs a snapshot, so the primary rests before it begins a fill that others ask for. It waits until the last
  * fill's checkpoint is stable: otherwise states that are slow to write would queue up, and requests behind them. If a snapshot has held

@@ -125,7 +125,7 @@ public final class ReplicaParts {
                 self, quorums, config.epoch().firstView(config.n()), sealer, effects, limits, viewChanger, this::mode);
         stateTransfer = new StateTransfer(self, config.n(), quorums.weak(), sealer, checkpoints, execution, effects);
         stateSource = new StateSource(self, sealer, checkpoints.states(), effects);
-        mapUpkeep = new MapUpkeep(checkpoints, stateTransfer, effects);
+        mapUpkeep = new MapUpkeep(config.epoch().begin(), checkpoints, stateTransfer, effects);
         queries = new Queries(config, self, sealer, replies, execution, checkpoints, effects, this::mode);
         filling = new Filling(config, window, execution);
         replayCheck = new ReplayCheck(self, sealer, window, effects);

@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** A directory of the machine's own file system. Only the owner can read the files it creates. Thread-safe. */
@@ -24,6 +25,12 @@ public final class DirectoryDisk implements Disk {
     private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private final Path directory;
+
+    /** Null unless this object holds the lock. */
+    private volatile Lock lock;
+
+    /** @param key tells the file from a later one of that name */
+    private record Lock(String name, Object key) {}
 
     /** @param directory need not exist */
     public DirectoryDisk(Path directory) {
@@ -75,7 +82,9 @@ public final class DirectoryDisk implements Disk {
 
     @Override
     public DiskFile create(String name) throws IOException {
-        PrivateFiles.createDirectory(directory);
+        if (lock == null) {
+            PrivateFiles.createDirectory(directory);
+        }
         return new ChannelFile(FileChannel.open(
                 directory.resolve(name),
                 Set.of(
@@ -108,7 +117,31 @@ public final class DirectoryDisk implements Disk {
     @Override
     public Closeable lock(String name) throws IOException {
         PrivateFiles.createDirectory(directory);
-        return DirectoryLock.take(directory, name, DiskInUseException::new);
+        DirectoryLock held = DirectoryLock.take(directory, name, DiskInUseException::new);
+        try {
+            lock = new Lock(name, keyOf(name));
+        } catch (IOException e) {
+            held.close();
+            throw e;
+        }
+        return () -> {
+            lock = null;
+            held.close();
+        };
+    }
+
+    @Override
+    public void requirePresent(String name) throws IOException {
+        Lock held = lock;
+        if (held != null && !Objects.equals(held.key(), keyOf(held.name()))) {
+            throw new NoSuchFileException(directory.resolve(held.name()).toString(), null, "replaced");
+        }
+        keyOf(name);
+    }
+
+    private Object keyOf(String name) throws IOException {
+        return Files.readAttributes(directory.resolve(name), BasicFileAttributes.class)
+                .fileKey();
     }
 
     /** Every user of the directory leaves the lock file behind, so a directory without that file is not in use. */

@@ -23,7 +23,7 @@ public interface Disk {
         return open(name);
     }
 
-    /** Makes an empty file, replacing any of that name, and opens it. Makes the directory, too, if there is none. */
+    /** Makes an empty file, replacing any of that name, and opens it. Makes the directory, too, if there is none and it is not locked. */
     DiskFile create(String name) throws IOException;
 
     /** Renames a file atomically, replacing any file with the new name. */
@@ -50,6 +50,12 @@ public interface Disk {
     default Closeable lockToRead(String name) throws IOException {
         return lock(name);
     }
+
+    /**
+     * Throws a {@link java.nio.file.NoSuchFileException} if a file was deleted, or the directory that was {@linkplain #lock locked} is
+     * gone. Writes to an open file do not notice that. By default, this cannot tell.
+     */
+    default void requirePresent(String name) throws IOException {}
 
     /** An id that changes with every boot of the machine, and only then; empty if unknown. */
     String bootId();

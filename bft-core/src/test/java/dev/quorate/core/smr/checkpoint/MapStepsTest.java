@@ -43,7 +43,7 @@ class MapStepsTest extends TestParts {
     private static final int FIRST_MAP_PART = 2;
 
     private final StateTransfer transfer = parts.stateTransfer;
-    private final MapUpkeep upkeep = new MapUpkeep(parts.checkpoints, transfer, parts.effects);
+    private final MapUpkeep upkeep = new MapUpkeep(seq(0), parts.checkpoints, transfer, parts.effects);
     private final MapStore peers = MapStore.inMemory();
     private final MapStore own = MapStore.inMemory();
     private final MapRoot root;
@@ -244,7 +244,7 @@ class MapStepsTest extends TestParts {
         assertThat(discards(12)).as("a restart would still find the state at 4").isEmpty();
 
         transfer.onInstalled();
-        assertThat(discards(16)).containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
+        assertThat(step(upkeep::onInstalled).effects()).containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
     }
 
     @Test
@@ -253,11 +253,21 @@ class MapStepsTest extends TestParts {
         discards(8);
 
         parts.checkpoints.states().add(seq(8), state);
-        assertThat(step(() -> upkeep.onStored(seq(8))).effects())
-                .containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
+        assertThat(step(upkeep::onTick).effects()).containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
 
         parts.checkpoints.states().add(seq(12), state);
-        assertThat(step(() -> upkeep.onStored(seq(12))).effects()).isEmpty();
+        assertThat(step(upkeep::onTick).effects()).isEmpty();
+    }
+
+    @Test
+    void aStateIsReleasedWhenItsBackupEndsThoughNoCheckpointFollows() {
+        parts.checkpoints.states().add(seq(8), state);
+        parts.checkpoints.states().holdForBackup(Optional.of(seq(4)));
+        assertThat(discards(8)).containsExactly(new Effect.ReleaseMaps(seq(8), List.of(seq(4))));
+
+        parts.checkpoints.states().holdForBackup(Optional.empty());
+
+        assertThat(step(upkeep::onTick).effects()).containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
     }
 
     @Test

@@ -12,7 +12,7 @@ final class StoreOptions {
             names = "--store-mib",
             paramLabel = "N",
             description =
-                    "How much the store may hold, in MiB (default: ${DEFAULT-VALUE}). It cannot be changed later. The"
+                    "How much the store may hold, in MiB (default: ${DEFAULT-VALUE}). 'limits set DIR quotaMib=N' changes it later. The"
                             + " entries are on disk, and take space only when they are written.")
     private int storeMib = KvFolder.DEFAULT_STORE_MIB;
 

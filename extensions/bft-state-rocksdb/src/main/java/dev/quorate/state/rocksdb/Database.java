@@ -22,10 +22,13 @@ final class Database implements Closeable {
     private static final int FRAMING_BYTES = 12;
 
     private final Options options;
-    private final SyncMark mark;
-    private RocksDB db;
+    /** Has the sequence number of a synced write. RocksDB takes a WAL that has lost its end for one that a crash has cut short; this tells them apart. */
+    private final NumberFile mark;
 
-    private Database(Options options, SyncMark mark) {
+    private RocksDB db;
+    private Compactor compactor;
+
+    private Database(Options options, NumberFile mark) {
         this.options = options;
         this.mark = mark;
     }
@@ -33,10 +36,12 @@ final class Database implements Closeable {
     /** Opens or creates a database. It has every synced write, or this throws an exception for which {@link #isDamage} holds. */
     static Database open(Path directory, Tuning tuning) throws IOException, RocksDBException {
         PrivateFiles.createDirectory(directory);
-        SyncMark mark = new SyncMark(directory);
+        NumberFile mark = new NumberFile(directory.resolve("SYNCED"));
         Database database = new Database(tuning.options(), mark);
         try {
             database.recover(directory);
+            database.compactor = new Compactor(database.db, directory);
+            database.compactor.start();
             return database;
         } catch (IOException | RocksDBException | RuntimeException e) {
             database.close();
@@ -57,8 +62,7 @@ final class Database implements Closeable {
                 throw e;
             }
             // A loss of power may garble writes that were not synced. Look before cutting them off: the rest of a WAL
-            // that is
-            // corrupt at an earlier place is worth salvaging.
+            // that is corrupt at an earlier place is worth salvaging.
             options.setCreateIfMissing(false).setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
             try (RocksDB trial = RocksDB.openReadOnly(options, directory.toString())) {
                 requireSyncedWrites(trial);
@@ -118,6 +122,7 @@ final class Database implements Closeable {
         if (sync) {
             mark.write(db.getLatestSequenceNumber());
         }
+        compactor.onWritten(changes);
     }
 
     private static int batchBytes(List<Change> changes) {
@@ -132,10 +137,12 @@ final class Database implements Closeable {
 
     @Override
     public void close() throws IOException {
+        RocksDB open = db;
         try (mark;
-                options) {
-            if (db != null) {
-                db.close();
+                options;
+                open) {
+            if (compactor != null) {
+                compactor.close();
             }
         }
     }

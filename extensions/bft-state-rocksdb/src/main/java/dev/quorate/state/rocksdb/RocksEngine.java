@@ -1,5 +1,6 @@
 package dev.quorate.state.rocksdb;
 
+import dev.quorate.core.storage.DiskUse;
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreException.Reason;
@@ -221,8 +222,8 @@ final class RocksEngine implements StateEngine {
     private StoreException failed(String why, Exception cause) {
         return new StoreException(
                 Reason.FAILED,
-                "cannot use the map in " + directory + " (" + why
-                        + "). Stop the replica, see that the disk works and has" + " room, and start the replica again",
+                "cannot use the map in " + directory + " (" + why + "). "
+                        + DiskUse.advice(directory.toAbsolutePath().getParent()),
                 cause);
     }
 

@@ -51,11 +51,22 @@ public final class RocksProvider implements StateEngineProvider {
 
     @Override
     public StateEngine open(Path directory) throws StoreException {
-        return RocksEngine.open(directory);
+        return RocksEngine.open(usable(directory));
     }
 
     @Override
     public StateEngine openToRead(Path directory) throws StoreException {
-        return ReadOnlyEngine.open(directory);
+        return ReadOnlyEngine.open(usable(directory));
+    }
+
+    /** JNI encodes such characters in its own way, so RocksDB would look for another path. */
+    private static Path usable(Path directory) throws StoreException {
+        if (directory.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
+            throw new StoreException(
+                    StoreException.Reason.FAILED,
+                    "RocksDB cannot open " + directory
+                            + ", because the path has an emoji or a like character. Rename the folder, or name it by a symbolic link");
+        }
+        return directory;
     }
 }

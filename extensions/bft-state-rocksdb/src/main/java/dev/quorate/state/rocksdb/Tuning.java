@@ -21,6 +21,9 @@ final class Tuning implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES = 32 * MIB;
     private static final int LEVEL_0_FILES = 12;
 
+    /** Fixed, so that a later RocksDB writes nothing that an earlier release cannot read. */
+    private static final int TABLE_FORMAT = 7;
+
     private final Filter filter = new BloomFilter(10);
 
     /** New options, which the caller closes before this. */
@@ -34,9 +37,9 @@ final class Tuning implements AutoCloseable {
     }
 
     private Options options(boolean verifyWals) {
-        // Notices a WAL that is missing or cut short between others. The Java binding has no setter for it.
+        // Notices a synced WAL that is missing or cut short. The Java binding has no setter for it.
         Properties named = new Properties();
-        named.setProperty("track_and_verify_wals", String.valueOf(verifyWals));
+        named.setProperty("track_and_verify_wals_in_manifest", String.valueOf(verifyWals));
         try (DBOptions database = Objects.requireNonNull(DBOptions.getDBOptionsFromProps(named));
                 ColumnFamilyOptions family = new ColumnFamilyOptions()) {
             Options options = new Options(database, family);
@@ -52,8 +55,10 @@ final class Tuning implements AutoCloseable {
      * table holds its index and filter, about 0.3 MiB, so the number of open files bounds that memory.
      */
     private void tuneMemory(Options options) {
-        options.setTableFormatConfig(
-                        new BlockBasedTableConfig().setNoBlockCache(true).setFilterPolicy(filter))
+        options.setTableFormatConfig(new BlockBasedTableConfig()
+                        .setFormatVersion(TABLE_FORMAT)
+                        .setNoBlockCache(true)
+                        .setFilterPolicy(filter))
                 .setMaxOpenFiles(1000)
                 .setMaxFileOpeningThreads(1)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
@@ -66,6 +71,8 @@ final class Tuning implements AutoCloseable {
     /** Levels that only double let garbage grow to about the size of the live data, and so rewrite that data least often. */
     private static void tuneCompaction(Options options) {
         options.setCompressionType(CompressionType.NO_COMPRESSION)
+                .setDisableAutoCompactions(true) // The Compactor turns them on.
+                .setMaxCompactionBytes(512 * MIB)
                 .setMaxBytesForLevelMultiplier(2)
                 .setMaxBytesForLevelBase(LEVEL_0_FILES * WRITE_BUFFER_BYTES)
                 .setNumLevels(12)

@@ -1,0 +1,55 @@
+package dev.quorate.core.driver;
+
+import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.storage.DiskUse;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks after a replica's store even while nothing is written: stops the replica if it is gone, and warns if room is short. Thread-safe. */
+public final class DiskMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
+
+    private final ReplicaLifecycle lifecycle;
+    private final Host host;
+    private final AtomicBoolean isInspecting = new AtomicBoolean();
+    private volatile Optional<DiskUse> use = Optional.empty();
+
+    /** The least free room of which it has warned. */
+    private volatile long warnedAt = Long.MAX_VALUE;
+
+    DiskMonitor(ReplicaLifecycle lifecycle, Host host) {
+        this.lifecycle = lifecycle;
+        this.host = host;
+    }
+
+    /** A host calls this every few seconds. */
+    public void inspect() {
+        if (isInspecting.compareAndSet(false, true)) {
+            host.run(Job.INSPECT_STORE, () -> {
+                use = lifecycle.inspectStore();
+                use.ifPresent(this::warnIfLow);
+                return () -> isInspecting.set(false);
+            });
+        }
+    }
+
+    /** Warns again whenever the room has halved, or has been ample in between. */
+    private void warnIfLow(DiskUse now) {
+        if (now.isLow() && now.freeBytes() < warnedAt / 2) {
+            warnedAt = now.freeBytes();
+            LOG.warn(
+                    "{} is short of disk space: {}. Make room, or have clients delete data",
+                    lifecycle.membership().self(),
+                    now);
+        } else if (now.freeBytes() > 2 * now.neededBytes()) {
+            warnedAt = Long.MAX_VALUE;
+        }
+    }
+
+    /** The result of the last inspection; empty if the store cannot tell. */
+    public Optional<DiskUse> use() {
+        return use;
+    }
+}

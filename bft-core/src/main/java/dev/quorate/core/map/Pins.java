@@ -1,0 +1,87 @@
+package dev.quorate.core.map;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Knows which spills are still needed. A tree on the heap uses the nodes of the spill before it. It also shares unwritten nodes with
+ * later trees, so the next spill may store some of them. Whoever holds a tree therefore pins those two spills. Thread-safe.
+ */
+final class Pins {
+    /** By their numbers. A spill of an empty map has no root. */
+    private final Map<Long, Roots.Root> spills = new TreeMap<>();
+
+    private final List<Pin> open = new ArrayList<>();
+    private long last;
+
+    /** Whether the service's tree builds on the last spill, and not on a later checkpoint. */
+    private boolean isLastInUse;
+
+    /** Holds the tree that the service had when this was opened. */
+    final class Pin implements AutoCloseable {
+        private final long after = last;
+
+        /** The later trees, each with the spill before it. */
+        private final Map<Tree, Long> lent = new WeakHashMap<>(1);
+
+        /** Also holds the service's present tree, for as long as anything refers to it. Nobody has to close a range or a view. */
+        void lend(Tree tree) {
+            synchronized (Pins.this) {
+                if (hasSeenSpill()) {
+                    lent.putIfAbsent(tree, last);
+                }
+            }
+        }
+
+        boolean hasSeenSpill() {
+            synchronized (Pins.this) {
+                return last != after;
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (Pins.this) {
+                open.remove(this);
+            }
+        }
+    }
+
+    synchronized Pin open() {
+        Pin pin = new Pin();
+        open.add(pin);
+        return pin;
+    }
+
+    /** The service goes on from this spill. */
+    synchronized void onSpill(Optional<Roots.Root> root) {
+        last++;
+        isLastInUse = true;
+        root.ifPresent(spilled -> spills.put(last, spilled));
+    }
+
+    /** The pinned tree is stored as a checkpoint. Unless it has spilled since, the service goes on from there. */
+    synchronized void onCheckpoint(Pin frozen) {
+        isLastInUse &= frozen.hasSeenSpill();
+        frozen.close();
+    }
+
+    /** The spills that must stay. It forgets all others. */
+    synchronized Collection<Roots.Root> needed() {
+        Set<Long> numbers = new TreeSet<>(isLastInUse ? List.of(last) : List.of());
+        for (Pin pin : open) {
+            Stream.concat(Stream.of(pin.after), pin.lent.values().stream())
+                    .forEach(before -> numbers.addAll(List.of(before, before + 1)));
+        }
+        spills.keySet().retainAll(numbers);
+        return List.copyOf(spills.values());
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quorate.core.storage;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The room that a store takes on its disk, and the room that is left there.
+ *
+ * @param usedBytes the length of the store's files
+ * @param freeBytes what this process may still write to their file system
+ */
+public record DiskUse(long usedBytes, long freeBytes) {
+    /** For the log, the engine's recent writes, and the replay of a window. */
+    private static final long FOR_START_BYTES = 256L << 20;
+
+    /** An engine frees room by copying what is still needed, and at most so much at a time. */
+    private static final long LARGEST_COPY_BYTES = 3L << 30;
+
+    /** Measures the store in a directory. Empty if that cannot be read. */
+    public static Optional<DiskUse> of(Path directory) {
+        LongAdder used = new LongAdder();
+        try {
+            Files.walkFileTree(directory.toRealPath(), new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                    used.add(attributes.size());
+                    return FileVisitResult.CONTINUE;
+                }
+
+                /** The file was deleted meanwhile, or is not the store's, like lost+found. */
+                @Override
+                public FileVisitResult visitFileFailed(Path file, IOException e) {
+                    return FileVisitResult.CONTINUE;
+                }
+            });
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+        return Optional.of(new DiskUse(used.sum(), directory.toFile().getUsableSpace()));
+    }
+
+    /** With so much free room the replica starts, serves, and gives back the room of what is deleted. */
+    public long neededBytes() {
+        return FOR_START_BYTES + Math.min(usedBytes, LARGEST_COPY_BYTES);
+    }
+
+    /** Whether less is free than is {@linkplain #neededBytes needed}. */
+    public boolean isLow() {
+        return freeBytes < neededBytes();
+    }
+
+    /** What an operator has to do after a write to the store in this directory has failed. */
+    public static String advice(Path directory) {
+        return of(directory)
+                .filter(DiskUse::isLow)
+                .map(use -> "If the disk is full, make room and start the replica again: " + use
+                        + ". Then clients can delete data. Delete no file of the store")
+                .orElse("Stop the replica, see that the disk works and has room, and start the replica again");
+    }
+
+    @Override
+    public String toString() {
+        return "the store takes " + (usedBytes >> 20) + " MiB, and needs " + ((neededBytes() >> 20) + 1)
+                + " MiB free beside that, but " + (freeBytes >> 20) + " MiB are free";
+    }
+}

@@ -1,0 +1,160 @@
+package dev.quorate.state.rocksdb;
+
+import dev.quorate.core.map.NodeId;
+import dev.quorate.core.storage.StateEngine.Change;
+import dev.quorate.crypto.Bytes;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Keeps a database's tables within twice its live records. RocksDB cannot, because a deletion is tiny however large its record is, and
+ * so causes no compaction. But a node's key has its length. Thread-safe.
+ *
+ * <p>A compaction that fills the disk would stop the replica. So none begins without room for its output.
+ */
+final class Compactor implements Closeable {
+    /** Less garbage is not worth a compaction. */
+    private static final long SLACK_BYTES = 64L << 20;
+
+    /** What one compaction writes at most, beside the tables of level 0. */
+    private static final long STEP_BYTES = 1L << 30;
+
+    /** What a record takes in a table beside its value. */
+    private static final int RECORD_OVERHEAD_BYTES = 64;
+
+    private final RocksDB db;
+    private final Path directory;
+    private final NumberFile saved;
+    private final CompactRangeOptions options;
+
+    // Guarded by this.
+    /** An estimate, which each full compaction corrects. */
+    private long liveBytes;
+
+    private boolean isAutomatic;
+    private boolean isClosed;
+
+    /** Null unless a full compaction is under way. */
+    private Thread running;
+
+    /** Why the last one has failed; null if none has. */
+    private Exception failure;
+
+    /** @param db opened with its automatic compactions off */
+    Compactor(RocksDB db, Path directory) throws IOException {
+        this.db = db;
+        this.directory = directory;
+        this.saved = new NumberFile(directory.resolve("LIVE"));
+        this.options = new CompactRangeOptions()
+                .setExclusiveManualCompaction(false)
+                .setAllowWriteStall(true)
+                .setCanceled(false);
+    }
+
+    /** Without a saved estimate, half of the tables count as live. */
+    synchronized void start() throws IOException, RocksDBException {
+        long known = saved.read();
+        liveBytes = known > 0 ? known : tableBytes() / 2;
+        onWritten(List.of());
+    }
+
+    synchronized void onWritten(List<Change> changes) throws IOException, RocksDBException {
+        if (failure instanceof RocksDBException e) {
+            throw e;
+        } else if (failure != null) {
+            throw new IOException(failure);
+        }
+        for (Change change : changes) {
+            liveBytes += change.value().isPresent() ? bytesOf(change.key()) : -bytesOf(change.key());
+        }
+        liveBytes = Math.max(1, liveBytes);
+        saved.write(liveBytes);
+        compactIfDue();
+    }
+
+    /** The size of a node's record; 0 for the list of roots. */
+    private static long bytesOf(Bytes key) {
+        return key.length() == 1 + NodeId.BYTES
+                ? NodeId.split(key.last(NodeId.BYTES)).get(0).length() + (long) RECORD_OVERHEAD_BYTES
+                : 0;
+    }
+
+    private void compactIfDue() throws RocksDBException {
+        long tables = tableBytes();
+        long free = directory.toFile().getUsableSpace();
+        boolean hasRoom = hasRoom(free - (isAutomatic ? 0 : SLACK_BYTES), tables);
+        if (hasRoom != isAutomatic) {
+            db.setOptions(MutableColumnFamilyOptions.builder()
+                    .setDisableAutoCompactions(!hasRoom)
+                    .build());
+            isAutomatic = hasRoom;
+        }
+        if (running == null && tables > 2 * liveBytes + SLACK_BYTES && hasRoom(free, liveBytes)) {
+            long estimate = liveBytes;
+            running = new Thread(() -> compactAll(estimate), "quorate-compaction");
+            running.setDaemon(true);
+            running.start();
+        }
+    }
+
+    /** Whether the largest step fits of a compaction that keeps so many bytes. */
+    private boolean hasRoom(long free, long kept) {
+        return free >= kept || (free >= STEP_BYTES && free >= STEP_BYTES + levelZeroBytes());
+    }
+
+    /** @param estimate the live bytes at its beginning. What it leaves below level 0 is their true number */
+    private void compactAll(long estimate) {
+        try {
+            db.compactRange(db.getDefaultColumnFamily(), null, null, options);
+            synchronized (this) {
+                if (!isClosed) {
+                    running = null;
+                    liveBytes += tableBytes() - levelZeroBytes() - estimate;
+                    onWritten(List.of());
+                }
+            }
+        } catch (IOException | RocksDBException e) {
+            synchronized (this) {
+                failure = e;
+            }
+        }
+    }
+
+    private long tableBytes() throws RocksDBException {
+        return db.getLongProperty("rocksdb.live-sst-files-size");
+    }
+
+    private long levelZeroBytes() {
+        return db.getColumnFamilyMetaData().levels().get(0).size();
+    }
+
+    /** Ends a full compaction. The database may be closed afterwards. */
+    @Override
+    public void close() throws IOException {
+        Thread last;
+        synchronized (this) {
+            isClosed = true;
+            last = running;
+        }
+        options.setCanceled(true);
+        boolean wasInterrupted = false;
+        while (last != null && last.isAlive()) {
+            try {
+                last.join();
+            } catch (InterruptedException e) {
+                wasInterrupted = true; // Closing the database under that thread would crash the JVM.
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        options.close();
+        saved.close();
+    }
+}
