@@ -165,18 +165,23 @@ final class Transaction implements StateMap {
             @Override
             public boolean hasNext() {
                 requireOpen();
-                boolean hasNext = entries.hasNext();
-                Reference.reachabilityFence(read);
-                return hasNext;
+                try {
+                    return entries.hasNext();
+                } finally {
+                    Reference.reachabilityFence(read);
+                }
             }
 
             @Override
             public Entry next() {
                 requireOpen();
-                Entry entry = entries.next();
-                Reference.reachabilityFence(read);
-                budget.onRead(entry.key().length() + entry.value().length());
-                return entry;
+                try {
+                    Entry entry = entries.next();
+                    budget.onRead(entry.key().length() + entry.value().length());
+                    return entry;
+                } finally {
+                    Reference.reachabilityFence(read);
+                }
             }
         };
     }
