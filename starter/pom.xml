@@ -47,6 +47,12 @@
       <artifactId>bft-state-rocksdb</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Only for MinBFT with its counters in TPMs. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-usig-tpm</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Commands that found, watch, change, back up and restore a cluster. -->
     <dependency>
       <groupId>dev.quorate</groupId>
@@ -108,6 +114,10 @@
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>com.example.seats.Server</mainClass>
+                  <!-- RocksDB is native code, for which newer versions of Java want a permission. -->
+                  <manifestEntries>
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                  </manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
               </transformers>

@@ -42,6 +42,22 @@ tests:
         eval_time: 4m
         exp_samples: []
 
+  - name: all targets have vanished
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorate", instance="a"}', values: 1x5 stale}
+      - {series: 'quorate_ready{job="quorate", instance="a"}', values: 1x5 stale}
+      - {series: 'quorate_quorum{job="quorate", instance="a"}', values: 1x5 stale}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
+      - expr: *firing
+        eval_time: 25h
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
+
   - name: two of four are down
     interval: 1m
     input_series:

@@ -7,8 +7,9 @@ groups:
   - name: quorate-cluster
     rules:
       - alert: QuorateClusterUnavailable
+        # With service discovery, a target that is gone has no series at all.
         expr: |
-          group by (job) (up{job=~"quorate.*"})
+          (group by (job) (max_over_time(up{job=~"quorate.*"}[1d])) or absent_over_time(up{job=~"quorate.*"}[1d]))
           unless
           count by (job) (max by (job, instance) (quorate_ready) == 1)
             >= quantile by (job) (0.5, max by (job, instance) (quorate_quorum))

@@ -6,9 +6,9 @@
 #   sed -e s/NUMBER/2/g -e 's|IMAGE|registry.example.org/seats:1.0|' kubernetes.yaml | kubectl apply -f -
 #   kubectl wait --for=condition=Ready --timeout=1h pod/seats-2-0 && kubectl delete secret seats-2-first-start
 #
-# With MinBFT, add --from-file=usig-2 to the third command.
+# Add each of your service's *.properties to the first command. With MinBFT, add --from-file=usig-2 to the third.
 # The last command matters: a replica that later loses its disk must not take itself for a new one.
-# Quorate's docs/guides/deploying.md explains addresses, updates and new keys.
+# Quorate's docs/guides/deploying.md explains addresses, updates, new keys and restores.
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,8 +28,9 @@ kind: PodDisruptionBudget
 metadata:
   name: seats
 spec:
-  # f: four replicas tolerate one.
-  maxUnavailable: 1
+  # The number of replicas in this namespace, minus f. Four replicas tolerate one.
+  # Not maxUnavailable: that counts only the pods that exist.
+  minAvailable: 3
   selector:
     matchLabels: {app: seats}
 ---
@@ -102,20 +103,33 @@ spec:
                   echo "$sum" > /data/given/$name
                 fi
               done
-              # Only a replica without a store is new, and only then may it get a copy of its USIG.
+              # A replica is new only once for each volume, and only then may it get a copy of its USIG.
               for key in /keys/replica-*.key; do
                 n=${key##*-}
                 n=${n%.key}
-                if [ -e /first-start/new ] && [ ! -e /data/store-$n ]; then
-                  for file in /first-start/usig*; do
-                    [ ! -e "$file" ] || install -D -t /data/usig-$n "$file"
+                if [ -e /first-start/new ] && [ ! -e /data/given/first-start ]; then
+                  while [ -e /first-start/restored ] && [ ! -e /data/store-$n ]; do
+                    echo "Waiting for the restored store-$n: see deploying.md"
+                    sleep 5
+                  done
+                  for file in /first-start/*; do
+                    name=${file##*/}
+                    [ $name = new ] || [ $name = restored ] || [ -e /data/usig-$n/$name ] || install -D -t /data/usig-$n "$file"
                   done
                   touch /data/replica-$n.new
+                  sync -f /data
+                  touch /data/given/first-start
+                elif [ -e /first-start/new ]; then
+                  echo "Delete the Secret of the first start: with it, a lost volume would pass for a new one"
                 fi
               done
               # fsGroup opens files to the group, and a replica refuses keys that others may read.
               find /data -name lost+found -prune -o -type f -exec chmod 600 {} +
               sync -f /data
+          # A namespace with a quota refuses containers without these.
+          resources:
+            requests: {cpu: 100m, memory: 64Mi}
+            limits: {cpu: "1", memory: 256Mi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -143,7 +157,7 @@ spec:
             failureThreshold: 6
           resources:
             requests: {cpu: "1", memory: 2Gi}
-            limits: {memory: 2Gi}
+            limits: {cpu: "4", memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

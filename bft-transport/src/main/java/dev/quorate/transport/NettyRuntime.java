@@ -2,6 +2,7 @@ package dev.quorate.transport;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
 import dev.quorate.core.runtime.Platform;
@@ -20,9 +21,14 @@ public final class NettyRuntime implements RuntimeProvider {
     /** For {@link java.util.ServiceLoader}. */
     public NettyRuntime() {}
 
+    /** Throws a {@link ConfigException} that says which version to choose if the Netty on the class path is too old. */
+    public static void requireNetty() {
+        NettyVersion.require(NettyRuntime.class.getClassLoader());
+    }
+
     @Override
     public Replica start(ReplicaSetup setup) throws IOException {
-        NettyVersion.require(NettyRuntime.class.getClassLoader());
+        requireNetty();
         return NettyReplica.start(setup, Platform.PRODUCTION, TransportLimits::of);
     }
 
@@ -34,7 +40,7 @@ public final class NettyRuntime implements RuntimeProvider {
     @Override
     public BftClient connect(
             ClusterConfig cluster, Identity identity, Function<ClusterConfig, List<Identity>> nextIdentities) {
-        NettyVersion.require(NettyRuntime.class.getClassLoader());
+        requireNetty();
         return ClientRuntime.connect(cluster, identity, nextIdentities, TransportLimits.of(cluster));
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.monitor;
 
+import dev.quorate.transport.NettyRuntime;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -39,6 +40,7 @@ final class Pages implements AutoCloseable {
 
     /** @param pages by method and path, such as {@code GET /metrics}; whatever changes something is a POST */
     Pages(InetSocketAddress address, Map<String, Page> pages) throws IOException {
+        NettyRuntime.requireNetty();
         this.requested = address;
         this.pages = Map.copyOf(pages);
         this.listener = new HttpListener(address, CONNECTION_LIFETIME, this::answer);

@@ -54,11 +54,14 @@ final class DeployFiles {
         return Sources.read(Sources.ROOT.resolve("starter/deploy").resolve(name));
     }
 
-    /** The object of that kind in the manifest of one replica, with the replacements that its header names. */
+    /** The manifest of one replica, with the replacements that its header names. */
+    static String manifest(int replica) {
+        return read("kubernetes.yaml").replace("NUMBER", "" + replica).replace("IMAGE", IMAGE);
+    }
+
+    /** The object of that kind in it. */
     static Node kubernetes(String kind, int replica) {
-        String manifest =
-                read("kubernetes.yaml").replace("NUMBER", "" + replica).replace("IMAGE", IMAGE);
-        for (Object document : yaml().loadAllFromString(manifest)) {
+        for (Object document : yaml().loadAllFromString(manifest(replica))) {
             if (new Node(document).at("kind").text().equals(kind)) {
                 return new Node(document);
             }

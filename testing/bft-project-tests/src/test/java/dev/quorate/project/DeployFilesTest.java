@@ -44,7 +44,7 @@ class DeployFilesTest {
                 .isEqualTo("OnDelete");
         Node budget = kubernetes("PodDisruptionBudget", 2);
         assertThat(budget).as("one for all replicas").isEqualTo(kubernetes("PodDisruptionBudget", 3));
-        assertThat(budget.at("spec.maxUnavailable").text()).isEqualTo("1");
+        assertThat(budget.at("spec.minAvailable").text()).isEqualTo("3");
         assertThat(budget.at("spec.selector.matchLabels.app"))
                 .isEqualTo(kubernetes("StatefulSet", 2).at("spec.template.metadata.labels.app"));
     }

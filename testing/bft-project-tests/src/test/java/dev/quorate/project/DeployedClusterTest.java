@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,7 +98,7 @@ class DeployedClusterTest {
     }
 
     @Test
-    void theStarterRestoresItsBackup() throws Exception {
+    void theStarterRestoresItsBackupIntoAPod() throws Exception {
         compose = new Hosts.Compose(0, party(0), jar);
         hosts.add(compose);
         Programs.run(compose.local(List.of(
@@ -115,8 +116,27 @@ class DeployedClusterTest {
 
         Path old = Files.move(compose.data(), dir.resolve("old"));
         operator("restore", "/data", backup, "--from", old.toString());
-        compose.start();
-        compose.awaitReady();
+        Hosts.Pod pod = new Hosts.Pod(0, compose.data(), jar);
+        hosts.add(pod);
+        pod.install();
+        Files.createFile(pod.root.resolve("first-start/restored"));
+        FutureTask<Void> started = new FutureTask<>(() -> {
+            pod.start();
+            return null;
+        });
+        new Thread(started).start();
+        Patience.eventually().until(() -> Files.exists(pod.data().resolve("given/" + pod.key())));
+        assertThat(started).as("it waits for the store").isNotDone();
+        String upload = Sources.read(Sources.ROOT.resolve("docs/guides/deploying.md"))
+                .lines()
+                .filter(line -> line.startsWith("tar -c"))
+                .findFirst()
+                .orElseThrow()
+                .replace("store-2", "store-0")
+                .replaceAll("kubectl .* -- ", "");
+        Programs.run(pod.local(List.of("sh", "-c", upload)).directory(pod.party.toFile()));
+        started.get();
+        pod.awaitReady();
         assertThat(compose.run("client")).endsWith("12A ann");
         assertThat(operator("restore", "--help")).contains("Usage: seats restore");
     }
