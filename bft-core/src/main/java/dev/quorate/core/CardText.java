@@ -25,14 +25,15 @@ import java.util.stream.Collectors;
 final class CardText {
     static final int MAX_BYTES = 256 << 10;
 
-    private static final String BEGIN = "BEGIN-QUORATE-CARD";
-    private static final String END = "END-QUORATE-CARD";
+    private static final String NOUN = "card";
+    private static final String BEGIN = Blocks.marker("BEGIN", NOUN);
+    private static final String END = Blocks.marker("END", NOUN);
     private static final String FORMAT = "1";
     private static final String DOMAIN = "quorate-card\0";
     /** Short enough for a mail that is quoted twice. */
     private static final int LINE = 64;
 
-    private static final Pattern WORD = Pattern.compile("[^\\s>]+");
+    private static final Pattern WORD = Pattern.compile("[^ ]+");
     private static final Pattern LABEL = Pattern.compile("[a-z][a-z0-9-]{0,39}:");
     private static final Pattern PRINTABLE = Pattern.compile("[!-~]+");
     private static final int LONGEST_MESSAGE = 300;
@@ -93,13 +94,8 @@ final class CardText {
     }
 
     private static String body(String text) {
-        int begin = text.indexOf(BEGIN);
-        int end = text.indexOf(END, Math.max(begin, 0));
         require(text.length() <= MAX_BYTES, "a card has at most " + MAX_BYTES + " bytes");
-        require(begin >= 0, "this is not a card: the line " + BEGIN + " is missing");
-        require(end >= 0, "the card is cut off: the line " + END + " is missing");
-        require(text.lastIndexOf(BEGIN) == begin, "this holds several cards; save each in a file of its own");
-        return text.substring(begin + BEGIN.length(), end);
+        return Blocks.only(text, NOUN);
     }
 
     private static Map<String, String> fields(String body) {

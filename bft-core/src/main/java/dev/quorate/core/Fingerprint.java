@@ -94,9 +94,9 @@ public record Fingerprint(Bytes value) {
         }
     }
 
-    /** Reads what {@link #toString} writes, in any case and grouping. Throws {@link IllegalArgumentException} otherwise. */
+    /** Reads what {@link #toString} writes, in any case and grouping, also with its label or punctuation around it. Throws {@link IllegalArgumentException} otherwise. */
     public static Fingerprint parse(String text) {
-        String digits = text.replaceAll("[\\s\\h:\\p{Pd}]", "");
+        String digits = text.replaceAll("[\\s\\h\\p{P}\\p{Cf}`>]", "").replaceFirst("(?i)^fingerprint", "");
         if (!digits.matches("\\p{XDigit}{" + 2 * BYTES + "}")) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a fingerprint, which has ten groups of four of 0-9 and a-f");

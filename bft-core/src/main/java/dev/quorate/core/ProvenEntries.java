@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param rest the query for the remainder of the range, if a limit has cut the proof short
  * @param firstKey the smallest key of the whole map, which every proof shows. A service can mark a state with it, for example one
  *     whose data is not all in the map yet
+ * @param serviceVersion the version whose format the entries have. Check it before you read them: a migration may have moved keys
  */
 public record ProvenEntries(
         Epoch epoch,
@@ -22,10 +23,22 @@ public record ProvenEntries(
         ProofQuery query,
         List<StateMap.Entry> entries,
         Optional<ProofQuery> rest,
-        Bytes firstKey) {
+        Bytes firstKey,
+        int serviceVersion) {
 
     public ProvenEntries {
         entries = List.copyOf(entries);
+    }
+
+    /** Of the first version of a service. */
+    public ProvenEntries(
+            Epoch epoch,
+            SequenceNumber position,
+            ProofQuery query,
+            List<StateMap.Entry> entries,
+            Optional<ProofQuery> rest,
+            Bytes firstKey) {
+        this(epoch, position, query, entries, rest, firstKey, 0);
     }
 
     /** The end of the range that is proven, exclusive; empty for the end of the map. */

@@ -18,7 +18,7 @@ record SignedCard(Card card, Map<Role, Bytes> signatures) {
             throw new ConfigException("there is no card file " + file);
         }
         try {
-            return CardText.read(TextFiles.read(file, CardText.MAX_BYTES), file.toString());
+            return CardText.read(TextFiles.readPasted(file, CardText.MAX_BYTES), file.toString());
         } catch (TextFiles.NotTextException e) {
             throw new ConfigException(e.getMessage(), e);
         }

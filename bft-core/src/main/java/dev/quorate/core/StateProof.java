@@ -28,24 +28,29 @@ public final class StateProof {
     }
 
     /**
-     * Reads what {@link #encode} wrote. This finds damage, but not forgery: call {@link #check}.
+     * Reads what {@link #encode} or {@link #toText} wrote. This finds damage, but not forgery: call {@link #check}.
      *
      * @throws InvalidProofException if the bytes are not exactly one proof
      */
     public static StateProof decode(Bytes encoded) throws InvalidProofException {
-        return new StateProof(encoded);
+        return new StateProof(ProofText.read(encoded, "quorate-proof\0"));
     }
 
-    /** Reads a proof from a file, as {@link #decode} does. Reads no more than {@link #MAX_BYTES} and one byte. */
+    /** Reads a proof from a file, as {@link #decode} does. Reads no more than {@link ProofText#MAX_BYTES} and one byte. */
     public static StateProof read(Path file) throws IOException, InvalidProofException {
         try (InputStream in = Files.newInputStream(file)) {
-            return decode(Bytes.wrap(in.readNBytes(MAX_BYTES + 1)));
+            return decode(Bytes.wrap(in.readNBytes(ProofText.MAX_BYTES + 1)));
         }
     }
 
     /** The proof as bytes, which later releases read, too. */
     public Bytes encode() {
         return encoded;
+    }
+
+    /** The proof as {@linkplain ProofText text}, to be mailed or pasted. */
+    public String toText() {
+        return ProofText.write(encoded);
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CardTest {
     private static final Address ADDRESS = Address.parse("[fd23::10]:17000");
@@ -153,9 +155,26 @@ class CardTest {
     }
 
     @Test
+    void aCardIsReadFromAThreadInAnyEncoding(@TempDir Path folder) throws IOException {
+        String thread = "Gr\u00fc\u00dfe\n" + text + "\nEarlier:\n" + text.replaceAll("(?m)^", "> > ");
+        Path mail = Files.write(folder.resolve("mail"), thread.getBytes(StandardCharsets.ISO_8859_1));
+
+        assertThat(Card.load(mail)).isEqualTo(Card.parse(text));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"X.", "Fingerprint: X", "X\u200b", "> `X`", "\u201cX\u201d"})
+    void aFingerprintIsReadAsItIsPasted(String form) {
+        Fingerprint fingerprint = new Fingerprint(Bytes.fromHex("f1".repeat(Fingerprint.BYTES)));
+
+        assertThat(Fingerprint.parse(form.replace("X", fingerprint.toString()))).isEqualTo(fingerprint);
+    }
+
+    @Test
     void aRefusalNamesItsCause() throws IOException {
         assertThatThrownBy(() -> Card.parse(text.substring(0, 500))).hasMessageContaining("cut off");
-        assertThatThrownBy(() -> Card.parse(text + text)).hasMessageContaining("several cards");
+        assertThatThrownBy(() -> Card.parse(text + text.replace("name: ", "name: x")))
+                .hasMessageContaining("several cards");
         assertThatThrownBy(() -> Card.parse(text.replace("format: 1", "format: 2")))
                 .hasMessageContaining("format 1");
         assertThatThrownBy(() -> Card.parse(text.replace("name:", "name: a name:")))

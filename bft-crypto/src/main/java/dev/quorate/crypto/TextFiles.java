@@ -1,18 +1,25 @@
 package dev.quorate.crypto;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Reads text files as editors save them. */
 public final class TextFiles {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final char NO_BREAK_SPACE = '\u00A0';
+
+    /** Byte-order marks, zero-width spaces, soft hyphens and the like. */
+    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
 
     private TextFiles() {}
 
@@ -32,13 +39,7 @@ public final class TextFiles {
      * @throws NotTextException if it is longer than {@code maxBytes}, or in another encoding
      */
     public static String read(Path file, int maxBytes) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(maxBytes);
-            if (in.read() >= 0) {
-                throw new NotTextException(file + " is too large: more than " + maxBytes + " bytes");
-            }
-        }
+        byte[] bytes = bytesOf(file, maxBytes);
         try {
             String text =
                     charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -50,6 +51,45 @@ public final class TextFiles {
             // Said below.
         }
         throw new NotTextException(file + " is not a text file in UTF-8: save it in that encoding");
+    }
+
+    /**
+     * The text of a mail or a pasted message, of which only the ASCII parts matter. Any encoding will do that {@link #read} accepts or
+     * that extends ASCII. Invisible characters are left out.
+     */
+    public static String pasted(byte[] bytes) {
+        return INVISIBLE
+                .matcher(new String(bytes, charset(bytes)))
+                .replaceAll("")
+                .replace(NO_BREAK_SPACE, ' ');
+    }
+
+    /** The same for a file. Throws a {@link NotTextException} if it is longer than {@code maxBytes}. */
+    public static String readPasted(Path file, int maxBytes) throws IOException {
+        return pasted(bytesOf(file, maxBytes));
+    }
+
+    /** Reads a stream in one of the encodings that {@link #read} accepts, without the byte-order mark. Waits for its first bytes. */
+    public static BufferedReader reader(InputStream stream) throws IOException {
+        PushbackInputStream in = new PushbackInputStream(stream, 2);
+        byte[] first = in.readNBytes(2);
+        in.unread(first);
+        BufferedReader reader = new BufferedReader(new InputStreamReader(in, charset(first)));
+        reader.mark(1);
+        if (reader.read() != BYTE_ORDER_MARK) {
+            reader.reset();
+        }
+        return reader;
+    }
+
+    private static byte[] bytesOf(Path file, int maxBytes) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(maxBytes);
+            if (in.read() >= 0) {
+                throw new NotTextException(file + " is too large: more than " + maxBytes + " bytes");
+            }
+            return bytes;
+        }
     }
 
     private static Charset charset(byte[] bytes) {

@@ -3,6 +3,9 @@ package dev.quorate.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,5 +62,16 @@ class TextFilesTest {
         assertThatThrownBy(() -> TextFiles.read(file, 4))
                 .isInstanceOf(TextFiles.NotTextException.class)
                 .hasMessageContainingAll(file.toString(), "too large", "4 bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aStreamLosesItsByteOrderMark(String encoding) throws IOException {
+        byte[] script = "\uFEFFfirst\r\nsecond".getBytes(Charset.forName(encoding));
+
+        assertThat(TextFiles.reader(new ByteArrayInputStream(script)).lines()).containsExactly("first", "second");
+        assertThat(TextFiles.reader(new ByteArrayInputStream(new byte[] {'a'})).lines())
+                .containsExactly("a");
+        assertThat(TextFiles.reader(InputStream.nullInputStream()).lines()).isEmpty();
     }
 }

@@ -94,9 +94,8 @@ final class HeadFetch {
     }
 
     private void keep(StableCertificate valid, List<Bytes> offered) {
-        if (valid.checkpoints().get(0).message().next().isPresent()) {
-            return; // The epoch ends here, so the state may be migrated already. The backup starts over in the next
-            // one.
+        if (valid.endsEpoch()) {
+            return; // The backup starts over in the next one.
         }
         if (certificate.isEmpty()) {
             certificate = Optional.of(valid);

@@ -6,6 +6,7 @@ import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ProvenEntries;
+import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
@@ -195,23 +196,20 @@ final class PendingProofs {
         if (result.outcome() == Result.Outcome.REFUSED) {
             fetch.refusals.put(reply.replica(), result);
         } else if (result.outcome() == Result.Outcome.OK) {
-            verified(fetch.message, result.value())
-                    .ifPresentOrElse(
-                            proof -> keep(fetch, reply.replica(), proof),
-                            () -> effects.add(new ClientEffect.Contradicted(reply.replica())));
-        }
-    }
-
-    /** The proof, if it is valid, answers the query, and is new enough. */
-    private Optional<StateProof> verified(FetchProof asked, Bytes encoded) {
-        try {
-            StateProof proof = StateProof.decode(encoded);
-            ProvenEntries proven = proof.check(config);
-            boolean answers =
-                    proven.query().equals(asked.query()) && !asked.notBefore().isAfter(proven.position());
-            return answers ? Optional.of(proof) : Optional.empty();
-        } catch (InvalidProofException e) {
-            return Optional.empty();
+            try {
+                StateProof proof = StateProof.decode(result.value());
+                ProvenEntries proven = proof.check(config);
+                if (proven.query().equals(fetch.message.query())
+                        && !fetch.message.notBefore().isAfter(proven.position())) {
+                    keep(fetch, reply.replica(), proof);
+                } else {
+                    effects.add(new ClientEffect.Contradicted(reply.replica()));
+                }
+            } catch (InvalidProofException e) {
+                if (e.reason() != RejectionReason.WRONG_EPOCH) { // An earlier release may prove the end of an epoch.
+                    effects.add(new ClientEffect.Contradicted(reply.replica()));
+                }
+            }
         }
     }
 

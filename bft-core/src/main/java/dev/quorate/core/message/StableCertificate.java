@@ -52,4 +52,9 @@ public record StableCertificate(List<Signed<Checkpoint>> checkpoints) {
     public String toString() {
         return "stable " + sequenceNumber();
     }
+
+    /** Whether an epoch ends here. The state may then be migrated already, so it counts as the first of the next epoch. */
+    public boolean endsEpoch() {
+        return !checkpoints.isEmpty() && checkpoints.get(0).message().next().isPresent();
+    }
 }

@@ -31,12 +31,18 @@ public final class ProofChecker {
         }
         ClusterConfig config = Evidence.OF_PROOF.follow(trusted, proof.handovers(), stable.membershipEpoch());
         StableCertificate certificate = Evidence.OF_PROOF.certificate(proof.stable(), config);
+        if (certificate.endsEpoch()) {
+            throw new InvalidProofException(
+                    RejectionReason.WRONG_EPOCH,
+                    "the proof is of the end of " + config.epoch()
+                            + ", whose state belongs to the next epoch, but lacks that handover: get a new proof");
+        }
         SequenceNumber at = certificate.sequenceNumber();
         if (!Manifest.root(at, proof.top(), Optional.of(proof.map())).equals(certificate.root())) {
             throw new InvalidProofException(
                     RejectionReason.WRONG_DIGEST, "the proof's map is not the one that the replicas have signed");
         }
-        return run(proof).proven(config.epoch(), at, proof.query());
+        return run(proof).proven(config, at, proof.query());
     }
 
     /** Runs the query on the proof's nodes. It has to visit all of them, in their order. */

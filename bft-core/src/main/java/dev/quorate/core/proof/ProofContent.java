@@ -131,7 +131,8 @@ public record ProofContent(
         }
         for (int i = 0; i < MAGIC.length && in.hasRemaining(); i++) {
             if (in.get() != MAGIC[i]) {
-                throw malformed("not a proof: it does not begin with \"quorate-proof\" and a zero byte");
+                throw malformed(
+                        "not a proof: it has no line BEGIN-QUORATE-PROOF, and does not begin with \"quorate-proof\" and a zero byte");
             }
         }
         if (encoded.length() < HEADER_BYTES + Digest.LENGTH) {

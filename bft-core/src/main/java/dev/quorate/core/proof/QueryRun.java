@@ -1,6 +1,6 @@
 package dev.quorate.core.proof;
 
-import dev.quorate.core.Epoch;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.SequenceNumber;
@@ -61,9 +61,15 @@ final class QueryRun {
         return visited.stream().map(Node::content).toList();
     }
 
-    /** What the run has found, in a state that the replicas of {@code epoch} vouch for. */
-    ProvenEntries proven(Epoch epoch, SequenceNumber position, ProofQuery query) {
+    /** What the run has found, in a state that the replicas of {@code config} vouch for. */
+    ProvenEntries proven(ClusterConfig config, SequenceNumber position, ProofQuery query) {
         return new ProvenEntries(
-                epoch, position, query, entries, rest, visited.get(0).firstKey());
+                config.epoch(),
+                position,
+                query,
+                entries,
+                rest,
+                visited.get(0).firstKey(),
+                config.versions().service());
     }
 }

@@ -86,6 +86,13 @@ public final class Prover {
         return endWith(text(change().toYaml()));
     }
 
+    /** Raises the level, and then the service's version. */
+    Prover migrate() {
+        endWith(text(ClusterChange.of(config()).raiseLevel().next().toYaml()));
+        return endWith(
+                text(ClusterChange.of(config()).raiseServiceVersion().next().toYaml()));
+    }
+
     /** The configuration that {@link #retune} leads to, as it is planned. */
     public ClusterConfig change() {
         return ClusterChange.of(config()).limit(Limit.PIPELINE_DEPTH, 3).next();

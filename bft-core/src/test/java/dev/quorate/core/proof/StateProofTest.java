@@ -4,6 +4,7 @@ import static dev.quorate.core.proof.Prover.numbered;
 import static dev.quorate.core.proof.Prover.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.quorate.core.ClusterChange;
@@ -16,11 +17,14 @@ import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,6 +179,24 @@ class StateProofTest {
             assertThat(proof.check(config).epoch()).isEqualTo(prover.config().epoch());
         }
         assertThat(proof.oldestEpoch()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aMigratedStateDoesNotPassForOneOfTheEpochBefore(Protocol protocol) throws Exception {
+        TestCluster cluster = TestCluster.of(protocol, 5, 1, Limits.defaults());
+        Prover prover = new Prover(cluster, numbered(3));
+        ProofContent real = ProofContent.decode(prover.prove(KEY));
+        StableCertificate end =
+                prover.certificate(real.map(), Optional.of(Digest.sha256(text("next"))), prover.quorum());
+        Bytes stable =
+                cluster.replicaSealer(0).seal(new Stable(new ReplicaId(0), end)).frame();
+        Bytes relabeled = new ProofContent(KEY, List.of(), stable, real.top(), real.map(), real.nodes()).encode();
+
+        assertThatThrownBy(() -> check(relabeled, cluster.config())).hasMessageContaining("the end of epoch 0");
+        assertThat(check(prover.prove(KEY), cluster.config()).serviceVersion()).isZero();
+        assertThat(check(prover.migrate().prove(KEY), cluster.config()).serviceVersion())
+                .isOne();
     }
 
     @Test

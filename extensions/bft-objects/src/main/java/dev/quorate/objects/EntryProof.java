@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.ProofText;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.StateMap;
@@ -45,8 +46,15 @@ public final class EntryProof {
         });
     }
 
-    /** Reads what {@link #encode} gave. The bytes may be hostile, and nothing is believed before it is checked. */
-    public static EntryProof decode(byte[] bytes) throws InvalidProofException {
+    /** The proof as {@linkplain ProofText text}, to be mailed or pasted. */
+    public String toText() {
+        return ProofText.write(Bytes.wrap(encode()));
+    }
+
+    /** Reads what {@link #encode} or {@link #toText} gave. The bytes may be hostile, and nothing is believed before it is checked. */
+    public static EntryProof decode(byte[] given) throws InvalidProofException {
+        byte[] bytes = ProofText.read(Bytes.wrap(given), new String(MAGIC, StandardCharsets.US_ASCII))
+                .unsafeArray();
         if (bytes.length > MAX_BYTES) {
             throw new InvalidProofException(
                     RejectionReason.OVERSIZE,
@@ -70,7 +78,7 @@ public final class EntryProof {
         } catch (IOException e) {
             throw new InvalidProofException(
                     RejectionReason.MALFORMED,
-                    "the proof is cut, changed or of another kind: copy it again, as a binary file");
+                    "the proof is cut, changed or of another kind: copy it again, as a binary file or in its text form");
         }
     }
 

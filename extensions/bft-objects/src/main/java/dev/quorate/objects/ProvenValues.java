@@ -21,6 +21,11 @@ public final class ProvenValues<K, V> {
         return proven.position();
     }
 
+    /** The version of the service at that checkpoint. Another version may keep the same data in other collections. */
+    public int serviceVersion() {
+        return proven.serviceVersion();
+    }
+
     /**
      * The value of a key; empty if the key was absent.
      *

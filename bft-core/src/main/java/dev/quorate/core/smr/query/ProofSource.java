@@ -126,7 +126,7 @@ final class ProofSource {
         SequenceNumber at = stable.sequenceNumber();
         Optional<StateImage> state =
                 Optional.ofNullable(checkpoints.states().all().get(at));
-        if (at.isAfter(SequenceNumber.ZERO) && (state.isEmpty() || checkpoints.hasDiverged())) {
+        if (stable.endsEpoch() || (at.isAfter(SequenceNumber.ZERO) && (state.isEmpty() || checkpoints.hasDiverged()))) {
             return;
         }
         Optional<StateImage> withMap = state.filter(image -> image.map().isPresent());

@@ -1,6 +1,7 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.ProofText;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
@@ -32,7 +33,7 @@ final class CheckProofCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its folder.")
     private Path cluster;
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "The proof.")
+    @Parameters(index = "1", paramLabel = "FILE", description = "The proof, binary or as text; - for standard input.")
     private Path file;
 
     @Option(names = "--hex", description = "Show keys and values in hexadecimal digits.")
@@ -59,11 +60,14 @@ final class CheckProofCommand implements Callable<Integer> {
         if (Files.isDirectory(file)) {
             throw CliException.mistake(Text.quote(file) + " is a folder; name the cluster first, and then the proof");
         }
-        if (Files.notExists(file)) {
+        boolean isPiped = file.toString().equals("-");
+        if (!isPiped && Files.notExists(file)) {
             throw CliException.mistake("there is no proof " + Text.quote(file));
         }
         try {
-            StateProof proof = StateProof.read(file);
+            StateProof proof = isPiped
+                    ? StateProof.decode(Bytes.wrap(System.in.readNBytes(ProofText.MAX_BYTES + 1)))
+                    : StateProof.read(file);
             return ProvenRange.check(proof, ProofOptions.configuration(cluster));
         } catch (InvalidProofException e) {
             throw CliException.mistake(Text.quote(file) + ": " + e.getMessage(), e);

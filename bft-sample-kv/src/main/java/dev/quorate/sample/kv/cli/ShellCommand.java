@@ -2,14 +2,14 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.crypto.TextFiles;
+import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
                     + " morning\"'.",
             "The arrow keys bring back earlier lines, and Tab completes commands, options and keys. 'help' lists the "
                     + "commands, 'exit' ends.",
-            "Input may also come from a file or a pipe. The exit code is that of the last command."
+            "Input may also come from a file or a pipe. The exit code is that of the last command, or of the first that has failed."
         })
 final class ShellCommand implements Callable<Integer> {
     private static final String PROMPT = "kv> ";
@@ -83,10 +83,14 @@ final class ShellCommand implements Callable<Integer> {
 
     private static int runScript(Shell shell) throws IOException {
         int exitCode = 0;
-        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        int firstFailure = 0;
+        BufferedReader input = TextFiles.reader(System.in);
         for (String line = input.readLine(); line != null && !shell.isOver(); line = input.readLine()) {
             exitCode = shell.run(line);
+            if (firstFailure == 0 && exitCode != CliException.NOT_THERE) {
+                firstFailure = exitCode;
+            }
         }
-        return exitCode;
+        return exitCode == 0 ? firstFailure : exitCode;
     }
 }

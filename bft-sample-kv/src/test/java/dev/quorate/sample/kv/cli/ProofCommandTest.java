@@ -160,6 +160,13 @@ class ProofCommandTest {
         ends(0, "scan", dir, "a", "z", "--limit", "1", "--proof", proof);
         assertThat(shown(0, dir)).as("cut after its first key").contains("entries: 1 (a limit has cut the scan short)");
 
+        ends(0, "get", dir, "c", "--proof", proof, "--text");
+        assertThat(Path.of(proof)).content().startsWith("BEGIN-QUORATE-PROOF");
+        assertThat(shown(0, dir)).contains("value: 3");
+        Files.writeString(
+                Path.of(proof), ends(3, "get", dir, "b", "--proof", "-").out());
+        assertThat(shown(3, dir)).containsExactly("absent: b");
+
         assertThat(ends(2, "scan", dir, "z", "a", "--proof", proof).err()).contains("the range is empty");
         assertThat(ends(2, "get", dir, "a", "--proof", founding).err()).contains("exists and is not a proof");
         assertThat(ends(2, "get", dir, "a", "--proof", proof + "-folder/a").err())

@@ -105,4 +105,17 @@ class ShellTest {
         assertThat(ShellWords.split("  ")).isEmpty();
         assertThatThrownBy(() -> ShellWords.split("put \"a")).isInstanceOf(CliException.class);
     }
+
+    @Test
+    @Tag("long")
+    void aScriptFromWindowsLosesNoLineAndHidesNoFailure() throws Exception {
+        Process shell = Cli.start("shell", folder.toString());
+        shell.getOutputStream()
+                .write("\uFEFFput marked yes\r\nfrobnicate\r\nget marked\r\n".getBytes(StandardCharsets.UTF_8));
+        shell.getOutputStream().close();
+
+        assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("yes\n");
+        assertThat(shell.waitFor()).isEqualTo(2);
+    }
 }

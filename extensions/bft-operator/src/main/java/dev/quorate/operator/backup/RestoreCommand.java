@@ -79,6 +79,7 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--backup-fingerprint",
             paramLabel = "FINGERPRINT",
             converter = FingerprintArgument.class,
+            preprocessor = FingerprintArgument.Groups.class,
             description = "Verify the backups with their fingerprint instead.")
     private Fingerprint fingerprint;
 

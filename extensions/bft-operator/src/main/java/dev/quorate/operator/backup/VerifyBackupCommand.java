@@ -53,6 +53,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
             names = "--fingerprint",
             paramLabel = "FINGERPRINT",
             converter = FingerprintArgument.class,
+            preprocessor = FingerprintArgument.Groups.class,
             description = "The fingerprint that the cluster's folder had when the backup was taken.")
     private Fingerprint fingerprint;
 

@@ -1,13 +1,35 @@
 package dev.quorate.operator.cli;
 
 import dev.quorate.core.Fingerprint;
+import java.util.Map;
+import java.util.Stack;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** The value of {@code --fingerprint}. */
 public final class FingerprintArgument implements ITypeConverter<Fingerprint> {
     public static final String DESCRIPTION = "The fingerprint that you have confirmed with the other parties. It is"
             + " compared with the files in DIR, which also have to list everything on your card.";
+
+    /** Joins groups that were pasted without quotes. */
+    public static final class Groups implements IParameterPreprocessor {
+        private static final int DIGITS = 2 * Fingerprint.BYTES;
+
+        @Override
+        public boolean preprocess(Stack<String> args, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+            StringBuilder joined = new StringBuilder();
+            while (joined.length() < DIGITS && !args.isEmpty() && args.peek().matches("\\p{XDigit}{4}")) {
+                joined.append(args.pop());
+            }
+            if (!joined.isEmpty()) {
+                args.push(joined.toString());
+            }
+            return false;
+        }
+    }
 
     @Override
     public Fingerprint convert(String text) {

@@ -36,6 +36,7 @@ public final class JoinCommand implements Callable<Integer> {
             required = true,
             paramLabel = "X",
             converter = FingerprintArgument.class,
+            preprocessor = FingerprintArgument.Groups.class,
             description = FingerprintArgument.DESCRIPTION)
     private Fingerprint fingerprint;
 

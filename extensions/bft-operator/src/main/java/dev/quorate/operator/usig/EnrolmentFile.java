@@ -57,7 +57,7 @@ public enum EnrolmentFile {
     }
 
     boolean isKindOf(Path file) throws IOException {
-        return TextFiles.read(file, MAX_BYTES).contains(marker("BEGIN"));
+        return TextFiles.readPasted(file, MAX_BYTES).contains(marker("BEGIN"));
     }
 
     public List<Bytes> read(Path file) throws IOException {
@@ -75,7 +75,7 @@ public enum EnrolmentFile {
     }
 
     private String body(Path file) throws IOException {
-        String text = TextFiles.read(file, MAX_BYTES);
+        String text = TextFiles.readPasted(file, MAX_BYTES);
         int begin = text.indexOf(marker("BEGIN"));
         if (begin < 0) {
             throw CliException.mistake(file + " holds no " + noun() + ": the line " + marker("BEGIN") + " is missing");
