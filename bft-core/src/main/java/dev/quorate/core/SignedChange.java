@@ -141,6 +141,19 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return next;
     }
 
+    /** Whether {@code inForce} is the configuration to which this change leads. Rejoins since then do not count. */
+    public boolean isInForce(ClusterConfig inForce) {
+        try {
+            ClusterConfig next = NextConfigurations.parse(configuration);
+            return next.clusterId().equals(inForce.clusterId())
+                    && next.epoch().number() == inForce.epoch().number()
+                    && ChangeText.lines(next, inForce).isEmpty()
+                    && ChangeText.newKeys(next, inForce).isEmpty();
+        } catch (ConfigException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+
     void requireSignatures(ClusterConfig inForce) {
         int needed = needed(inForce);
         if (signatures.size() < needed) {

@@ -190,24 +190,41 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
                     self,
                     whyAmnesic(store.found().condition()),
                     config().f());
-        } else if (!store.isFirstStart()) {
+        } else if (setup.storage().isEmpty()) {
+            log.warn(
+                    "{} has no store, so it forgets everything when it stops. Outside of tests, give it one with storage(...)",
+                    self);
+        } else if (store.isFirstStart()) {
+            log.info("{} starts for the first time, as bootstrap or its file replica-N.new says", self);
+            if (firstEvent.state().isEmpty() && config().epoch().begin().isAfter(SequenceNumber.ZERO)) {
+                log.info(
+                        "{} has to fetch the state at {} from its peers. After a restore, they have it only if they run on the stores that the restore made",
+                        self,
+                        config().epoch().begin());
+            }
+        } else {
             log.info(
                     "{} recovered from its store: {} records, and {}",
                     self,
                     firstEvent.records().size(),
                     firstEvent.state().isPresent() ? "the state at " + firstEvent.at() : "no state");
         }
+        if (setup.bootstrap() && !store.isFirstStart() && store.found().condition() != Condition.FRESH) {
+            log.warn(
+                    "{} ignores bootstrap, because its store has been used. Leave that option out, or a lost disk would pass for a first start",
+                    self);
+        }
     }
 
     private String whyAmnesic(Condition condition) {
         if (Seeds.isUnused(store.found())) {
-            return "its store was seeded from a backup; if it never ran before, start it with bootstrap";
+            return "its store was seeded from a backup; if it never ran before, stop it, make the store again, and start it with bootstrap";
         }
         return switch (condition) {
             case FRESH ->
                 setup.bootstrap() || setup.storage().isEmpty()
                         ? "its store is empty, but its USIG was used before"
-                        : "its store is empty; if it never ran before, start it with bootstrap";
+                        : "its store is empty: is its disk mounted? If it never ran before, stop it, delete the store, and start it with bootstrap";
             case INTACT -> "the counter of its USIG was lost";
             case LOST -> "stored votes were lost";
             case REJOINING -> "its votes had been lost before this start";

@@ -184,7 +184,8 @@ class PinsTest {
         };
         try {
             if (isMigration) {
-                map.afterOperation(at = at.next());
+                at = at.next();
+                map.afterOperation(at);
                 map.migrate(body::accept);
             } else {
                 call(CallRules.FIRST, body);

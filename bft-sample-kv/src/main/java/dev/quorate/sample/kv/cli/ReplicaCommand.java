@@ -61,6 +61,7 @@ final class ReplicaCommand implements Callable<Integer> {
             names = "--fingerprint",
             paramLabel = "X",
             converter = FingerprintArgument.class,
+            preprocessor = FingerprintArgument.Groups.class,
             description = FingerprintArgument.DESCRIPTION)
     private Fingerprint fingerprint;
 
@@ -119,6 +120,7 @@ final class ReplicaCommand implements Callable<Integer> {
         ClusterFolder files = folder.files();
         StoreProvider store = FileStore.in(files.storeDirectory(id), durability);
         KeyValueStore service = folder.store();
+        folder.warnings().forEach(spec.commandLine().getErr()::println);
         Optional<ReplicaEndpoint> endpoint = http == null ? Optional.empty() : Optional.of(endpoint());
         Replica replica = start(files, service, builder -> {
             builder.acceptChangedResults(acceptChangedResults).storage(store);

@@ -126,6 +126,12 @@ public final class AdminsCommand implements Callable<Integer> {
         CliException.requireRange("--threshold", needed, 1, count);
         options.carryOut(spec, pending -> {
             requireIntent(pending.inForce().administrators());
+            int before = pending.inForce().administrators().threshold();
+            if (threshold == null && before > needed) {
+                spec.commandLine()
+                        .getOut()
+                        .println("without --threshold, one signature will be enough instead of " + before);
+            }
             pending.change().administrators(needed, keys(pending, count));
         });
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** A change that goes from one administrator to the next, and collects their signatures. */
 public record ChangeFile(Path path) {
     /** The largest configuration, and as much again for signatures. */
-    private static final int MAX_BYTES = 2 * SignedChange.MAX_CONFIGURATION_BYTES;
+    static final int MAX_BYTES = 2 * SignedChange.MAX_CONFIGURATION_BYTES;
 
     /** Where a command leaves a change of that configuration. */
     static ChangeFile in(ClusterFolder folder, ClusterConfig inForce) {

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +92,10 @@ class ChangeOptions {
         return false;
     }
 
+    boolean isDryRun() {
+        return dryRun;
+    }
+
     ClusterFolder folder() {
         return new ClusterFolder(key.path());
     }
@@ -101,6 +106,11 @@ class ChangeOptions {
                 FileChannel lock = openLock()) {
             PendingChange pending = begin(spec, client, lock);
             ClusterConfig inForce = pending.inForce();
+            Optional<SignedChange> sent =
+                    SentChange.of(folder(), spec).recall().filter(change -> isCurrent(change, inForce));
+            if (sent.isPresent()) {
+                return carryOut(spec, client, pending, sent.get(), ChangeFile.in(folder(), inForce));
+            }
             ChangeFile file = ChangeFile.in(folder(), inForce);
             Thread ifInterrupted = new Thread(pending::discard);
             Runtime.getRuntime().addShutdownHook(ifInterrupted);
@@ -144,17 +154,42 @@ class ChangeOptions {
         SignedChange signed = file.read();
         try (BftClient client = key.connect(key.config(spec));
                 FileChannel lock = openLock()) {
-            PendingChange pending = begin(spec, client, lock);
-            try {
-                check(spec, client, pending, file.next(signed, pending.inForce()));
-            } finally {
-                pending.waiting().end();
+            return carryOut(spec, client, begin(spec, client, lock), signed, file);
+        }
+    }
+
+    private ClusterConfig carryOut(
+            CommandSpec spec, BftClient client, PendingChange pending, SignedChange signed, ChangeFile file)
+            throws IOException, InterruptedException {
+        if (signed.isInForce(pending.inForce())) {
+            spec.commandLine()
+                    .getOut()
+                    .println("this change is in force already ("
+                            + pending.inForce().epoch() + ")");
+            if (!dryRun) {
+                SentChange.of(folder(), spec).forget();
             }
-            if (dryRun) {
-                return pending.inForce();
-            }
-            requireSignatures(spec, pending.inForce(), signed, file);
-            return carryOut(spec, pending, signed);
+            return pending.inForce();
+        }
+        try {
+            check(spec, client, pending, file.next(signed, pending.inForce()));
+        } finally {
+            pending.waiting().end();
+        }
+        if (dryRun) {
+            return pending.inForce();
+        }
+        requireSignatures(spec, pending.inForce(), signed, file);
+        return carryOut(spec, pending, signed);
+    }
+
+    /** Whether no other change has overtaken it. */
+    private static boolean isCurrent(SignedChange change, ClusterConfig inForce) {
+        try {
+            change.verify(inForce);
+            return true;
+        } catch (IllegalArgumentException | ConfigException e) {
+            return change.isInForce(inForce);
         }
     }
 
@@ -249,6 +284,8 @@ class ChangeOptions {
         ClusterConfig inForce = client.cluster();
         Progress progress = new Progress(spec);
         long start = System.nanoTime();
+        SentChange sent = SentChange.of(folder(), spec);
+        sent.remember(signed);
         CompletableFuture<ClusterConfig> change = client.change(signed);
         while (!isDone(change)) {
             progress.say("waiting until it is in force ("
@@ -263,8 +300,12 @@ class ChangeOptions {
                     .getOut()
                     .println("in force after " + Seconds.show(Duration.ofNanos(System.nanoTime() - start)) + " ("
                             + next.epoch() + ")");
+            sent.forget();
             return next;
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof InvocationException failure && failure.reason() == Reason.REFUSED) {
+                sent.forget();
+            }
             throw e.getCause() instanceof InvocationException failure ? failure : new IllegalStateException(e);
         }
     }

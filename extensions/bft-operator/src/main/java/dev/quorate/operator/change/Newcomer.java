@@ -45,7 +45,8 @@ final class Newcomer {
             description = "With minbft: what '${ROOT-COMMAND-NAME} keys usig' has shown on its machine.")
     private Bytes usig;
 
-    private int number;
+    /** Null if an earlier run of the command has made the change. */
+    private Integer number;
 
     /**
      * Makes the change, and says how to start the replica.
@@ -69,6 +70,9 @@ final class Newcomer {
                 add(pending, place, address, makeFiles(pending));
             }
         });
+        if (number == null) {
+            number = highestNumber(next);
+        }
         if (next.replicaNumbered(number).isPresent()) {
             Program program = Program.of(spec);
             Optional<String> start = admission.hasCard()
@@ -82,6 +86,12 @@ final class Newcomer {
     }
 
     private void add(PendingChange pending, Optional<ReplicaId> place, Address at, PublicKey its) {
+        for (ReplicaInfo member : pending.inForce().replicas()) {
+            if (Address.of(member).isSameAs(at) && !place.equals(Optional.of(member.id()))) {
+                throw CliException.mistake(
+                        "nothing has been changed: replica " + member.number() + " is a member at " + at + " already");
+            }
+        }
         if (place.isPresent()) {
             pending.change().replaceReplica(place.get(), number, at.host(), at.port(), its);
         } else {
@@ -91,12 +101,15 @@ final class Newcomer {
 
     /** The number of a replica that was never there, also if the files of one that was removed are still here. */
     private static int newNumber(ClusterFolder folder, ClusterConfig inForce, boolean avoidsKeys) throws IOException {
-        int number =
-                inForce.replicas().stream().mapToInt(ReplicaInfo::number).max().orElse(-1) + 1;
+        int number = highestNumber(inForce) + 1;
         while ((avoidsKeys && Files.exists(folder.replicaKey(number))) || hasUsedStore(folder, number)) {
             number++;
         }
         return number;
+    }
+
+    private static int highestNumber(ClusterConfig config) {
+        return config.replicas().stream().mapToInt(ReplicaInfo::number).max().orElseThrow();
     }
 
     /** A seeded store waits for the new replica. */

@@ -62,7 +62,7 @@ public final class ProtocolCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (wanted == null) {
-            show(FolderToShow.inForce(options.folder()));
+            show(FolderToShow.inForce(spec, options.folder()));
         } else {
             Optional<UsigChoice> choice = usigs.choice(wanted);
             options.carryOut(spec, pending -> plan(pending, choice));

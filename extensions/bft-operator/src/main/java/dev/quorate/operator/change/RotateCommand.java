@@ -88,7 +88,8 @@ final class RotateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (key != null && (names.size() > 1 || names.get(0).equals("all"))) {
+        boolean isForSeveral = names.size() > 1 || names.get(0).equals("all");
+        if (key != null && isForSeveral) {
             throw CliException.mistake("--key is for one member");
         }
         do {
@@ -98,7 +99,9 @@ final class RotateCommand implements Callable<Integer> {
                 sayWhoIsLeft();
                 throw e;
             }
-        } while (!steps.isEmpty());
+            // Without steps, it has only finished an interrupted run. It cannot tell who had a turn then, so several
+            // begin again.
+        } while (steps == null ? isForSeveral && !options.isDryRun() : !steps.isEmpty());
         return 0;
     }
 

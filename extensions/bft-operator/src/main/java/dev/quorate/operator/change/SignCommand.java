@@ -71,7 +71,7 @@ public final class SignCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ClusterFolder folder = new ClusterFolder(path);
-        ClusterConfig inForce = FolderToShow.inForce(folder);
+        ClusterConfig inForce = FolderToShow.inForce(spec, folder);
         folder.keep(inForce);
         ChangeFile waiting = new ChangeFile(file);
         SignedChange change = waiting.read();

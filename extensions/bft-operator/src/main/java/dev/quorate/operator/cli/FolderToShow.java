@@ -28,22 +28,32 @@ public final class FolderToShow {
         if (path == null) {
             throw new ParameterException(spec.commandLine(), "Missing required parameter: 'DIR'");
         }
-        return inForce(new ClusterFolder(path));
+        return inForce(spec, new ClusterFolder(path));
     }
 
-    /** The configuration in force, if the cluster runs and a client's key is here; else that in the folder. */
-    public static ClusterConfig inForce(ClusterFolder folder) throws IOException, InterruptedException {
+    /** The configuration in force, if the cluster runs and a client's key is here; else that in the folder, with a warning. */
+    public static ClusterConfig inForce(CommandSpec spec, ClusterFolder folder)
+            throws IOException, InterruptedException {
         ClusterConfig known = folder.config();
         Optional<Integer> here = known.clients().stream()
                 .map(client -> client.id().value())
                 .filter(number -> Files.exists(folder.clientKey(number)))
                 .findFirst();
         if (here.isEmpty()) {
+            warn(spec, "without a client's key, the replicas cannot be asked", known);
             return known;
         }
         try (BftClient client = folder.connect(here.get())) {
-            StatusProbe.ask(client, PATIENCE);
+            if (StatusProbe.ask(client, PATIENCE).size() <= known.f()) {
+                warn(spec, "too few replicas have answered", client.cluster());
+            }
             return client.cluster();
         }
+    }
+
+    private static void warn(CommandSpec spec, String why, ClusterConfig known) {
+        spec.commandLine()
+                .getErr()
+                .println(why + "; this is by cluster.yaml of " + known.epoch() + ", which may be outdated");
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
@@ -19,6 +20,8 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A folder with what a cluster needs: its configuration and everybody's keys.
@@ -86,6 +89,24 @@ public record KvFolder(Path path) {
     public KeyValueStore store() throws IOException {
         KeyValueStore store = storeInInitialForm();
         return Boolean.parseBoolean(storeProperties().getProperty(FILL_KEY)) ? store.permittingFill() : store;
+    }
+
+    /** Says which defaults {@link #store} takes, and which lines it ignores. Folders of earlier releases may rely on both. */
+    public List<String> warnings() throws IOException {
+        if (!PrivateFiles.exists(storeFile())) {
+            return List.of("there is no " + storeFile() + ", so the store takes the first release's defaults: "
+                    + DEFAULT_STORE_MIB
+                    + " MiB, on the heap. If the other replicas have that file, stop this one and copy it");
+        }
+        Properties properties = storeProperties();
+        Set<String> unknown = new TreeSet<>(properties.stringPropertyNames());
+        unknown.removeAll(Set.of(STORE_KEY, FORM_KEY));
+        if (properties.getProperty(FILL_KEY, "").matches("(?i)true|false")) {
+            unknown.remove(FILL_KEY);
+        }
+        return unknown.stream()
+                .map(key -> storeFile() + ": the line with " + Text.escape(key) + " is not understood, and is ignored")
+                .toList();
     }
 
     /** That is the old form, unless the cluster was made on the map. */
