@@ -29,6 +29,8 @@ final class HardshipsTest {
     private static final Map<Limit, String> CONSTANT = Map.of(
             Limit.MAX_FRAME_BYTES,
             "only the transport cuts messages into pieces, and it is not simulated",
+            Limit.QUOTA_MIB,
+            "only a service reads it",
             Limit.MAX_CALL_READS,
             BUDGET,
             Limit.MAX_CALL_READ_BYTES,

@@ -25,6 +25,7 @@ class ArchitectureTest {
                             "dev.quorate.core",
                             "dev.quorate.crypto",
                             "com.google.protobuf",
+                            "org.objectweb.asm",
                             "java..")
                     .or(nameMatching("dev.quorate.core.map.ServiceMap.*")) // For LocalClient, and to check restores.
                     .and(com.tngtech.archunit.base.DescribedPredicate.not(nameMatching(SIMULATION))))

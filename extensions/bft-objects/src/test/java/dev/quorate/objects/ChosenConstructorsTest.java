@@ -12,6 +12,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Whichever shape a client gives its records, all replicas make the same ones. */
+@SuppressWarnings("SameNameButDifferent") // Versions of a type have its name.
 class ChosenConstructorsTest {
     record Order(UUID id, long cents) {
         Order {

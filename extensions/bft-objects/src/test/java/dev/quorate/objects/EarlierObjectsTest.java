@@ -129,6 +129,7 @@ class EarlierObjectsTest {
 
     /** Counts withdrawals before it checks them. That release kept the count of one that failed. */
     private static final class Counting extends Ledger {
+        @SuppressWarnings("UnusedVariable") // It is part of the state.
         private long attempts;
 
         Counting(Agreed agreed) {
