@@ -7,6 +7,7 @@ import dev.quorate.sample.kv.cli.bench.BenchCommand;
 import dev.quorate.sample.kv.cli.demo.DemoCommand;
 import dev.quorate.sample.kv.cli.demo.PlayCommand;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
+import dev.quorate.sample.kv.cli.soak.SoakCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -56,7 +57,8 @@ final class KvCommand extends KvProgram implements Runnable {
                             SizeCommand.class,
                             ShellCommand.class,
                             BenchCommand.class,
-                            WorkloadCommand.class))
+                            WorkloadCommand.class,
+                            SoakCommand.class))
             .flatMap(commands -> commands)
             .toList();
 
