@@ -4,11 +4,15 @@ import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.core.storage.disk.Disk;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +75,19 @@ enum Engines {
             return Optional.of("in RocksDB");
         }
         return hasJournal(disk) ? Optional.of("in a journal") : Optional.empty();
+    }
+
+    /** Whether the store has a file in which an engine keeps records. */
+    static boolean hasFiles(Disk disk) throws IOException {
+        if (disk instanceof DirectoryDisk local && hasRocksDb(disk)) {
+            try (Stream<Path> files =
+                    Files.walk(local.directory().resolve(Layout.ROCKSDB), FileVisitOption.FOLLOW_LINKS)) {
+                return files.map(Path::toString).anyMatch(name -> name.endsWith(".sst") || name.endsWith(".log"));
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+        }
+        return hasJournal(disk);
     }
 
     private static boolean hasRocksDb(Disk disk) throws IOException {

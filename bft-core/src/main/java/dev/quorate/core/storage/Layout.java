@@ -27,6 +27,9 @@ final class Layout {
     /** What a name ends in while the file is being written. */
     static final String ASIDE = ".new";
 
+    /** The records of the log that the replica had before it started over, as one segment. */
+    static final String LOST_LOG = "lost-log";
+
     static final String JOURNAL = "map-journal";
     /** The journal while it is being rewritten. Not {@link #ASIDE}: the store deletes those files while the engine runs. */
     static final String NEXT_JOURNAL = JOURNAL + ".next";

@@ -33,7 +33,7 @@ record LogFiles(LogWriter writer, MarkFile mark) implements Closeable {
     }
 
     /**
-     * Empties a log. Whatever crash comes, the store either is as it was, or says that this has to be done again, or is
+     * Empties a log, and sets its records aside. Whatever crash comes, the store either is as it was, or says that this has to be done again, or is
      * {@link Mark.Status#REJOINING}.
      *
      * @param newestSnapshot the sequence number of the newest snapshot, which stays; or {@link Mark#NO_SNAPSHOT}
@@ -42,6 +42,7 @@ record LogFiles(LogWriter writer, MarkFile mark) implements Closeable {
             throws IOException {
         IdentityFile identity = IdentityFile.of(owner, disk);
         Mark mark = Mark.making(settings.durability(), disk).withSnapshot(newestSnapshot);
+        LogSalvage.setAside(disk, identity.salt());
         MarkFile.create(disk, identity.salt(), mark.with(Mark.Status.STARTING_OVER));
         for (String name : disk.list()) {
             if (Layout.segmentNumber(name).isPresent()) {

@@ -28,6 +28,7 @@ final class LogWriter implements Closeable {
     private int end;
     private int capacity;
     private int groups;
+    private boolean hasLostLog;
 
     /**
      * Goes on with a new last segment.
@@ -52,6 +53,7 @@ final class LogWriter implements Closeable {
         this.syncing = syncing;
         this.state = state;
         this.highest = new TreeMap<>(highest);
+        hasLostLog = disk.list().contains(Layout.LOST_LOG);
         begin(last);
         // What was copied to it was in the one before.
         this.highest.put(number, highest.getOrDefault(number - 1, -1L));
@@ -142,6 +144,11 @@ final class LogWriter implements Closeable {
         for (long unneeded = before; unneeded < first; unneeded++) {
             highest.remove(unneeded);
             segments.retire(unneeded);
+        }
+        if (hasLostLog && mark.mark().status() == Mark.Status.SOUND) {
+            // The replica has rejoined, so the cluster has outlived the loss.
+            disk.delete(Layout.LOST_LOG);
+            hasLostLog = false;
         }
     }
 

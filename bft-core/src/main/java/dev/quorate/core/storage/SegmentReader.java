@@ -59,6 +59,16 @@ final class SegmentReader {
         return new Contents(reader.entries, reader.offsets, offset, clean, reader.provenEnd);
     }
 
+    /** Reads every undamaged entry that begins before {@code end}, and skips what lies between them. */
+    static List<RawEntry> salvage(DiskFile file, EntryFormat format, int end) throws IOException {
+        SegmentReader reader = new SegmentReader(file, format);
+        int offset = SegmentHeader.BYTES;
+        while (offset < Math.min(end, reader.size)) {
+            offset = Math.max(reader.entryAt(offset), offset + EntryFormat.ALIGNMENT);
+        }
+        return reader.entries;
+    }
+
     /** Reads one entry; returns where it ends, or {@code offset} if there is none. */
     private int entryAt(int offset) throws IOException {
         EntryFormat.Header header = headerAt(offset);

@@ -2,10 +2,14 @@ package dev.quorate.core.storage;
 
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.core.storage.disk.Disk;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * The {@link FileStore} of a replica that is not running, opened read-only. It changes no file, and no replica can open the store
@@ -26,12 +30,19 @@ public final class StoppedStore implements Closeable {
         StoreReader.Reading reading = StoreReader.read(disk);
         Recovered usable = StoreReader.recovered(disk, reading, reading.snapshots());
         owner = reading.identity().map(IdentityFile::owner);
-        contents = new Recovered(
-                usable.condition(),
-                reading.log().records,
-                reading.log().state.cells(),
-                usable.snapshots(),
-                usable.findings());
+        List<LogEntry.Logged> records = new ArrayList<>();
+        if (usable.condition() != Condition.INTACT) {
+            records.addAll(LogSalvage.ofLostLog(disk).records());
+        }
+        SortedMap<String, Bytes> cells = usable.cells();
+        if (reading.isLost()) {
+            LogSalvage left = LogSalvage.ofSegments(disk);
+            records.addAll(left.records());
+            cells = left.cells();
+        } else {
+            records.addAll(usable.records());
+        }
+        contents = new Recovered(usable.condition(), records, cells, usable.snapshots(), usable.findings());
     }
 
     /**
@@ -58,7 +69,8 @@ public final class StoppedStore implements Closeable {
         return owner;
     }
 
-    /** What the store holds. Unlike a replica, the caller also gets the readable records and cells of a {@link Condition#LOST} store. */
+    /** What the store holds. Unlike a replica, the caller also gets the readable records and cells of a {@link Condition#LOST} store,
+     * and the records that a rejoining replica had before it started over. */
     public Recovered contents() {
         return contents;
     }

@@ -102,10 +102,24 @@ public final class StoreCheck {
                     + file.chunks().size() + " chunks");
             checkChunks(disk, file, findings);
         }
+        List<SnapshotFile> snapshots = reading.snapshots();
+        if (!snapshots.isEmpty() && hasMap(snapshots.get(snapshots.size() - 1)) && !Engines.hasFiles(disk)) {
+            findings.add(
+                    new Finding(
+                            Category.REPAIRABLE,
+                            "map",
+                            "the newest snapshot has a map, but the map's files are missing. It has to come from other replicas"));
+        }
         Engines.describe(disk)
                 .ifPresent(
                         engine -> contents.add("map: " + engine + ", not checked here; the running replica checks it"));
         return new Report(reading.identity().map(IdentityFile::owner), reading.condition(), contents, findings);
+    }
+
+    /** A state with a map begins its manifest with a marker, where others have their length. */
+    private static boolean hasMap(SnapshotFile file) {
+        return file.manifest().length() > Long.BYTES
+                && file.manifest().unsafeBuffer().getLong() == Long.MIN_VALUE;
     }
 
     private static LogEntry.Logged last(List<LogEntry.Logged> records) {

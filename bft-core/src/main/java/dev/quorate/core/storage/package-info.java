@@ -14,6 +14,8 @@
  *   <li>{@code log-<19 digits>} is a segment of the log, numbered from 1
  *   <li>{@code snapshot-<19 digits>} is a snapshot, by its sequence number
  *   <li>{@code chunk-<64 hex digits>} is a chunk of snapshots, by its SHA-256
+ *   <li>{@code lost-log} is a segment with the records from before the replica started over. Only {@link
+ *       dev.quorate.core.storage.StoppedStore} reads it. The first checkpoint after the rejoin deletes it
  *   <li>{@code spare} becomes the next segment; its content means nothing
  *   <li>{@code lock} is locked by the process that uses the store
  *   <li>{@code map-*} hold the map of a service; {@code docs/storage-format.md} describes them

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Read the store of a replica that does not run, and say what is wrong with it. Changes nothing.",
             "A replica checks its store at each start, too, except for the contents of its snapshots.",
-            "This does not read the map of a MapService. The running replica checks that in the background."
+            "Of the map of a MapService, this only checks that it has files. The running replica checks its content in the background."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
