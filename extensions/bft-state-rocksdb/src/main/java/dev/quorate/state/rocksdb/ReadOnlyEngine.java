@@ -5,23 +5,39 @@ import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The current database of a {@link RocksEngine} that is not running. It changes no file. Thread-safe. */
+/**
+ * The databases of a {@link RocksEngine} that is not running. Damage makes a record look absent, and {@link #salvage} then searches all
+ * files for it. It changes no file. Thread-safe.
+ */
 final class ReadOnlyEngine implements StateEngine {
+    private static final Logger LOG = LoggerFactory.getLogger(ReadOnlyEngine.class);
+
     private final Path directory;
     private final Tuning tuning = new Tuning();
-
     /** Lenient, because the caller checks every record against its digest. */
     private final Options options = tuning.lenientOptions();
 
-    /** Null once the engine is closed. */
+    private final List<Salvage> salvages = new ArrayList<>();
+
+    /** Much faster than a salvage; null if the current database cannot be opened. */
     private RocksDB db;
+    /** A temporary directory for the salvages; null until they are needed. */
+    private Path scratch;
+
+    private boolean closed;
 
     private ReadOnlyEngine(Path directory) {
         this.directory = directory;
@@ -37,33 +53,46 @@ final class ReadOnlyEngine implements StateEngine {
         try {
             db = RocksDB.openReadOnly(options, directory.resolve("current").toString());
         } catch (RocksDBException e) {
-            close();
-            throw explain(e);
+            if (!Database.isDamage(e)) {
+                close();
+                throw new StoreException(
+                        Reason.FAILED, "cannot read the map in " + directory + ": " + e.getMessage(), e);
+            }
         }
     }
 
     @Override
     public synchronized Optional<Bytes> get(Bytes key) throws StoreException {
-        if (db == null) {
+        if (closed) {
             throw new StoreException(Reason.CLOSED, "the map in " + directory + " is closed");
         }
         try {
-            return Optional.ofNullable(db.get(key.unsafeArray())).map(Bytes::wrap);
+            return Optional.ofNullable(db == null ? null : db.get(key.unsafeArray()))
+                    .map(Bytes::wrap);
         } catch (RocksDBException e) {
-            throw explain(e);
+            return Optional.empty();
         }
     }
 
-    private StoreException explain(RocksDBException e) {
-        return new StoreException(
-                Database.isDamage(e) ? Reason.DAMAGED : Reason.FAILED,
-                "cannot read the map in " + directory + ": " + e.getMessage(),
-                e);
+    @Override
+    public synchronized Optional<Bytes> salvage(Bytes key) {
+        if (scratch == null && !closed) {
+            openSalvages();
+        }
+        return salvages.stream().flatMap(salvage -> salvage.get(key).stream()).findFirst();
     }
 
-    @Override
-    public Optional<Bytes> salvage(Bytes key) {
-        return Optional.empty();
+    private void openSalvages() {
+        try {
+            scratch = Files.createTempDirectory("quorate-salvage");
+            for (String name : List.of("current", "old")) {
+                if (Files.isDirectory(directory.resolve(name))) {
+                    salvages.add(Salvage.open(directory.resolve(name), scratch.resolve(name), tuning));
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("Nothing more can be salvaged from {}: {}", directory, PrivateFiles.explain(e));
+        }
     }
 
     @Override
@@ -87,11 +116,21 @@ final class ReadOnlyEngine implements StateEngine {
 
     @Override
     public synchronized void close() {
+        closed = true;
+        salvages.forEach(Salvage::close);
+        salvages.clear();
         if (db != null) {
             db.close();
             db = null;
         }
         options.close();
         tuning.close();
+        try {
+            if (scratch != null) {
+                Directories.delete(scratch);
+            }
+        } catch (IOException e) {
+            LOG.warn("{} could not be deleted: {}", scratch, PrivateFiles.explain(e));
+        }
     }
 }

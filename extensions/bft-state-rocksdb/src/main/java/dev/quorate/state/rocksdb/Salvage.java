@@ -49,10 +49,15 @@ final class Salvage implements AutoCloseable {
     }
 
     static Salvage open(Path directory, Tuning tuning) throws IOException {
+        return open(directory, directory.resolve("replay"), tuning);
+    }
+
+    /** The same, but it writes only into {@code scratch}. */
+    static Salvage open(Path directory, Path scratch, Tuning tuning) throws IOException {
         List<Path> files = Directories.list(directory, Directories.TABLE);
         Salvage salvage = new Salvage(tuning.lenientOptions());
         files.forEach(salvage::addTable);
-        salvage.replayWals(directory);
+        salvage.replayWals(directory, scratch);
         return salvage;
     }
 
@@ -80,8 +85,7 @@ final class Salvage implements AutoCloseable {
     }
 
     /** RocksDB replays WALs only into a database, so this makes an empty one and points it at them. */
-    private void replayWals(Path directory) {
-        Path empty = directory.resolve("replay");
+    private void replayWals(Path directory, Path empty) {
         try {
             Directories.delete(empty);
             RocksDB.open(options.setCreateIfMissing(true), empty.toString()).close();
