@@ -25,6 +25,7 @@ import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
@@ -146,6 +147,15 @@ class ProposerTest {
         backup.after(stable(0, 4, ROOT));
 
         assertThat(backup.on(TICK).sent(ReqCheckpoint.class)).isEmpty();
+    }
+
+    @Test
+    void theCheckpointOfAStopDiscardsNothingButTheNextOneDoes() {
+        Steps backup = Steps.replica(2, LIMITS).after(prePrepare(0, 1, batch()));
+        backup.on(new Event.Stopping()).whatever();
+
+        assertThat(backup.on(stable(0, 4, ROOT)).effects()).noneMatch(Effect.Discard.class::isInstance);
+        assertThat(backup.on(stable(0, 8, ROOT)).effects()).contains(new Effect.Discard(seq(8)));
     }
 
     @Test

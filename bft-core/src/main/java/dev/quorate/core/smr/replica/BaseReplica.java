@@ -139,7 +139,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         proceed();
         parts.queries.update();
         if (parts.window.low().isAfter(stableBefore)) {
-            onStable();
+            onStable(stableBefore);
         } else if (mustDiscard && mayDiscard()) {
             keepProof();
             discard();
@@ -160,15 +160,16 @@ public abstract class BaseReplica implements ReplicaProtocol {
     }
 
     /** A checkpoint has become stable, by whichever message: stores its proof, and discards what lies below. */
-    private void onStable() {
+    private void onStable(SequenceNumber before) {
         if (isLeftBehind()) {
             // The others discard everything up to the stable checkpoint, whether this replica is there or not.
             parts.effects.report(new Notice.FellBehind(parts.execution.executed(), parts.window.low()));
         }
         keepProof();
         parts.queries.onCheckpoint();
-        mustDiscard = true;
-        if (mayDiscard()) {
+        // A stop keeps the checkpoint before and its log, so that an operator can still restore up to a mistake.
+        mustDiscard = !parts.orderlyStop.endsWithNewCheckpoint(before);
+        if (mustDiscard && mayDiscard()) {
             discard();
         }
     }
@@ -305,7 +306,17 @@ public abstract class BaseReplica implements ReplicaProtocol {
         }
         storeMissing(parts.effects.take(), memory.records());
         proposer().continueAfter(proposed());
+        mustDiscard = hasEarlierCheckpoint(memory);
         parts.stateTransfer.recover(memory.amnesic() ? stable(memory.states()) : memory.states());
+    }
+
+    /** Whether a stop or a crash has left a state below the stable one, which an idle cluster would otherwise keep. */
+    private boolean hasEarlierCheckpoint(Event.Recovered memory) {
+        SequenceNumber stable = parts.window.low();
+        return !memory.amnesic()
+                && stable.isAfter(parts.epochEnd.begin().sequenceNumber())
+                && memory.states().containsKey(stable)
+                && stable.isAfter(memory.states().firstKey());
     }
 
     /**

@@ -55,6 +55,11 @@ final class OrderlyStop {
         }
     }
 
+    /** Whether the checkpoint that has just become stable is the one for which this replica waits to stop. */
+    boolean endsWithNewCheckpoint(SequenceNumber stableBefore) {
+        return last != null && last.isAfter(stableBefore) && !last.isAfter(parts.window.low());
+    }
+
     private boolean isCovered() {
         return !last.isAfter(parts.window.low())
                 && !last.isAfter(parts.checkpoints.states().stored());
