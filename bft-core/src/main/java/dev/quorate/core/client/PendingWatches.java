@@ -45,6 +45,9 @@ final class PendingWatches {
     /** How often a watch is renewed in the time for which a replica holds it, and before the client's timeout. */
     private static final int RENEWALS = 4;
 
+    /** Far more positions than a quorum can lag behind, and far fewer than lie between restored clusters. */
+    private static final long FOREIGN_DISTANCE = 1L << 24;
+
     private static final class Open {
         private final ClientEvent.Watch wish;
         private final WatchReports reports = new WatchReports();
@@ -239,7 +242,7 @@ final class PendingWatches {
             return;
         }
         watch.cursor = agreed.position();
-        if (watch.reports.areBeyond(watch.cursor, config.n())) {
+        if (watch.reports.areBeyond(watch.cursor, config.n()) || isOfAnotherCluster(watch)) {
             tellGap(watch, effects);
         } else if (watch.kind == Watch.Kind.POLL
                 && watch.quiet.size() >= available()
@@ -248,6 +251,12 @@ final class PendingWatches {
                 && mayEndQuietly(watch)) {
             tell(watch, agreed, effects);
         }
+    }
+
+    /** Whether the cursor is so far ahead that it stems from another cluster, such as an earlier restore of the same backup. */
+    private boolean isOfAnotherCluster(Open watch) {
+        long near = watch.cursor.value() - FOREIGN_DISTANCE;
+        return near >= 0 && watch.reports.notBeyond(new SequenceNumber(near)) >= available();
     }
 
     /** Whether a correct replica is no further, or no more answers can come. Otherwise one replica could hold the position back. */

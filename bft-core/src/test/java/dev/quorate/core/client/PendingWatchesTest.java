@@ -59,6 +59,21 @@ class PendingWatchesTest {
     }
 
     @Test
+    void aPositionFarBeyondAQuorumIsOfAnotherClusterAndAGap() {
+        openPbft();
+        SequenceNumber foreign = at(1L << 41);
+
+        on(new ClientEvent.Watch(1, RANGE, Optional.of(foreign), Duration.ofHours(1)));
+        Report behind = new Report(foreign, List.of(), foreign, at(20));
+        answers(0, behind);
+        answers(1, behind);
+        assertThat(outcomes).isEmpty();
+
+        answers(2, behind);
+        assertThat(outcomes).containsExactly(gap(20));
+    }
+
+    @Test
     void aLiarCanNeitherHideNorAlterNorInventAChange() {
         openPbft();
         reports(0, 10, 20, change(12, 1), change(12, 2));

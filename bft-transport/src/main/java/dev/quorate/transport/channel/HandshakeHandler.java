@@ -109,7 +109,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                             former.get());
             refuse(ctx, RejectionReason.WRONG_EPOCH, "its key has been removed from the cluster configuration");
         } else {
-            refuse(ctx, RejectionReason.UNKNOWN_SENDER, "its key is not in the cluster configuration");
+            refuse(ctx, RejectionReason.UNKNOWN_SENDER, unknownKey());
         }
     }
 
@@ -175,7 +175,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private void tlsFailed(ChannelHandlerContext ctx, Throwable cause) {
         if (hasCause(cause, UnknownKeyException.class)) {
-            refuse(ctx, RejectionReason.UNKNOWN_SENDER, "its key is not in the cluster configuration");
+            refuse(ctx, RejectionReason.UNKNOWN_SENDER, unknownKey());
         } else if (cause instanceof NotSslRecordException) {
             refuse(ctx, RejectionReason.MALFORMED, "it does not speak TLS");
         } else {
@@ -184,6 +184,11 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             LOG.debug("No TLS with {}", ctx.channel().remoteAddress(), cause);
             Channels.close(ctx.channel());
         }
+    }
+
+    private String unknownKey() {
+        String advice = ": if the cluster was restored or its replicas were replaced, get its new cluster.yaml";
+        return "its key is not in the cluster configuration" + (dialled.isPresent() ? advice : "");
     }
 
     private static boolean hasCause(Throwable thrown, Class<? extends Throwable> type) {

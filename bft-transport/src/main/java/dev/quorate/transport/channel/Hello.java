@@ -115,9 +115,10 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
                                     : "upgrade this side")));
         }
         if (half(0) != own.half(0)) {
-            return Optional.of(new Refusal(
-                    RejectionReason.FOREIGN_CLUSTER,
-                    "its configuration has another clusterId: give both sides the same cluster configuration"));
+            return Optional.of(
+                    new Refusal(
+                            RejectionReason.FOREIGN_CLUSTER,
+                            "its configuration has another clusterId: give both sides the same cluster configuration. A restored cluster has a new cluster.yaml"));
         }
         if (areReplicas && session == own.session && half(1) != own.half(1)) {
             return Optional.of(new Refusal(

@@ -93,7 +93,8 @@ final class WatchCommand implements Callable<Integer> {
         position = after == null ? now : new SequenceNumber(after);
         say("watching after position " + position.value());
         if (position.isAfter(now)) {
-            say("the cluster is only at position " + now.value() + ", so the next changes are not shown");
+            say("the cluster is only at position " + now.value()
+                    + ", so the next changes are not shown, unless a gap follows");
         }
     }
 
