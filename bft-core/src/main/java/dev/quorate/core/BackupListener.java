@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import java.time.Duration;
+
 /** Hears how a {@linkplain BftClient#backUp backup} gets on. It is called on the thread that takes the backup. */
 public interface BackupListener {
     /** Ignores everything. */
@@ -16,6 +18,15 @@ public interface BackupListener {
     /** The backup starts over with a newer checkpoint, for this reason. */
     default void onRetry(String reason) {}
 
-    /** The file is complete, and is now read again and verified. */
+    /**
+     * Another backup is running. Returns whether this one keeps waiting for its turn. Otherwise it gives up after five attempts.
+     *
+     * @param waited the time since this backup was asked for
+     */
+    default boolean keepsWaiting(Duration waited) {
+        return false;
+    }
+
+    /** The backup is complete. A file is now read again and verified. */
     default void onVerifying() {}
 }

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.core.runtime.RuntimeProvider;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -130,6 +131,16 @@ public interface BftClient extends AutoCloseable {
      * @throws IllegalStateException if this client object is taking another backup
      */
     default Backup backUp(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        throw new UnsupportedOperationException("this runtime cannot take backups");
+    }
+
+    /**
+     * Like {@link #backUp(Path, Map, BackupListener)}, but into a stream, which is flushed and stays open. Each part is verified before it
+     * is written. The backup cannot start over once it has begun to write. If this throws, the output lacks its end mark, and every
+     * reader refuses it.
+     */
+    default Backup backUp(OutputStream out, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
         throw new UnsupportedOperationException("this runtime cannot take backups");
     }

@@ -68,6 +68,13 @@ public final class ChangeText {
         return lines;
     }
 
+    /** Those of the {@link #lines} that are about clients. */
+    public static List<String> ofClients(ClusterConfig before, ClusterConfig next) {
+        List<String> lines = new ArrayList<>();
+        clients(before, next, lines);
+        return lines;
+    }
+
     /** One line for each key that is new, so that whoever signs can ask its owner. */
     public static List<String> newKeys(ClusterConfig before, ClusterConfig next) {
         Set<String> known = Set.copyOf(keys(before));

@@ -55,18 +55,27 @@ public final class Recovery implements Closeable {
      * @param folder has the current {@code cluster.yaml}. Its replicas must be stopped
      * @param service in its initial state, and not to be used afterwards
      * @param progress gets a line for people after each small step, on the caller's thread
-     * @throws InvalidBackupException if a file is cut short, damaged, or not proven by that configuration
+     * @throws InvalidBackupException if a file is cut short, damaged, or not proven by that configuration, or if it has
+     *     settings that the folder lacks
+     * @throws ConfigException if the trusted counters are volatile
      */
     public static Recovery of(
             ClusterFolder folder, List<Path> backups, ReplicatedService service, Consumer<String> progress)
             throws IOException {
         ClusterConfig inForce = folder.config();
+        if (inForce.usig()
+                .filter(usigs -> "volatile".equals(usigs.settings().get("counter")))
+                .isPresent()) {
+            throw new ConfigException(
+                    "the cluster's trusted counters are volatile, so its replicas cannot go on after they have all stopped. Restore it from the same backups instead: see docs/guides/restoring.md");
+        }
         BackupSet merged =
                 BackupSet.read(backups, Trust.in(inForce).withUsigOf(folder.path()), Optional.of(inForce), progress);
         if (!merged.config().fingerprint().equals(inForce.fingerprint())) {
             throw new ConfigException("the backups are of " + merged.config().epoch() + ", and " + folder.configFile()
                     + " is of " + inForce.epoch() + ": use the current cluster.yaml, and new backups of the stores");
         }
+        merged.requireServiceFilesIn(folder.path());
         List<Integer> replicas = new ArrayList<>();
         for (int number : folder.numbersOfKeys(Card.Role.REPLICA)) {
             if (inForce.replicaNumbered(number).isPresent() && PrivateFiles.exists(folder.storeDirectory(number))) {

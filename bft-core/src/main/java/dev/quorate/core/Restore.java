@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>The new cluster has another {@code clusterId}, so nothing that was signed for the old one counts in it. It keeps the old one's
- * state, time, positions, versions, limits and clients. Not thread-safe; each option returns this object.
+ * state, time, versions, limits and clients. Its positions begin far beyond the old ones. Not thread-safe; each option returns this object.
  */
 public final class Restore {
     /**
@@ -42,10 +42,10 @@ public final class Restore {
         }
     }
 
-    private final BackupSet backups;
     private final SortedMap<String, Bytes> serviceFiles;
     private final Consumer<String> progress;
     private final Map<PublicKey, ClientId> successors = new LinkedHashMap<>();
+    private BackupSet backups;
     private Optional<SequenceNumber> upTo = Optional.empty();
     private NumberRanges accepted = NumberRanges.NONE;
 
@@ -67,11 +67,8 @@ public final class Restore {
         ClusterConfig trusted = old.config();
         Trust trust = Trust.in(trusted).withUsigOf(old.path());
         BackupSet merged = BackupSet.read(backups, trust, Optional.of(trusted), progress);
-        SortedMap<String, Bytes> settings = Fingerprint.settings(old.path());
-        if (settings.isEmpty()) {
-            merged.requireNoServiceFiles(old.path());
-        }
-        return new Restore(merged, settings, progress);
+        merged.requireServiceFilesIn(old.path());
+        return new Restore(merged, Fingerprint.settings(old.path()), progress);
     }
 
     /** The same for backups of one epoch, which have this {@linkplain Backup#fingerprint fingerprint}. */
@@ -106,7 +103,13 @@ public final class Restore {
     /** Leaves out the batches after this position, and accepts that they may have been acknowledged. */
     public Restore upTo(SequenceNumber last) {
         upTo = Optional.of(last);
+        backups = backups.reaching(last);
         return this;
+    }
+
+    /** The position of the state from which the restore starts. It cannot end before that. */
+    public SequenceNumber checkpoint() {
+        return backups.checkpoint();
     }
 
     /**
@@ -132,7 +135,8 @@ public final class Restore {
      * cards and service. The cards' clients get new ids, unless they {@linkplain #replaceClient replace} old ones.
      *
      * @param folder has the party's {@linkplain NewCard new card}, and the service's settings. Gets {@code cluster.yaml} and the store
-     * @param old the party's folder of the old cluster. Its keys of clients and administrators are copied if they still count
+     * @param old the party's folder of the old cluster. Its keys of clients and administrators are copied if they still count. If its
+     *     configuration is newer than that of the backups, the clients are taken from it
      * @param service in its initial state, and not to be used afterwards
      * @throws ConfigException if the folder holds a cluster already, or the cards do not fit
      */
@@ -141,11 +145,16 @@ public final class Restore {
         SequenceNumber last = backups.last(upTo);
         RestoredFolder target = new RestoredFolder(folder, old);
         ClusterConfig founded = cards.versions(oldConfig().versions()).config(folder);
+        ClusterConfig known =
+                old.isPresent() ? RestoredConfig.newer(oldConfig(), old.get().config()) : oldConfig();
         RestoredConfig.requireFit(founded, oldConfig());
+        RestoredConfig.requireFit(founded, known);
         Bytes clusterId = RestoredConfig.clusterId(founded, oldConfig(), last);
         return restore(last, target, List.of(target.replicaOfCard(founded)), clusterId, service, (before, first) -> {
-            List<ClientInfo> clients = RestoredConfig.clients(before, founded, successors);
-            return RestoredConfig.of(clusterId, founded, founded.usig(), clients, before, first);
+            ClusterConfig newest = RestoredConfig.newer(before, known);
+            List<ClientInfo> clients = RestoredConfig.clients(newest, founded, successors);
+            return RestoredConfig.of(
+                    clusterId, founded, founded.usig(), clients, newest.revokedClients(), before, first);
         });
     }
 
@@ -159,20 +168,27 @@ public final class Restore {
     public Outcome withKeysOf(ClusterFolder old, Path folder, ReplicatedService service) throws IOException {
         SequenceNumber last = backups.last(upTo);
         RestoredFolder target = new RestoredFolder(folder, Optional.of(old));
-        ClusterConfig members = old.config();
-        if (!members.clusterId().equals(oldConfig().clusterId())) {
+        ClusterConfig given = old.config();
+        ClusterConfig members = RestoredConfig.newer(oldConfig(), given);
+        if (!given.clusterId().equals(oldConfig().clusterId())) {
             throw new ConfigException(old.path() + " holds another cluster than the backup");
         } else if (!target.hasOldKeysOf(members)) {
-            throw new ConfigException(old.path() + " lacks the keys of some replicas: restore from cards instead");
+            throw new ConfigException(old.path() + " lacks the keys that some replicas had in " + members.epoch()
+                    + ": restore from cards instead");
         }
         Bytes clusterId = ClusterConfig.newClusterId(new SecureRandom());
         List<Integer> replicas =
                 members.replicas().stream().map(ReplicaInfo::number).toList();
         return restore(last, target, replicas, clusterId, service, (before, first) -> {
-            boolean isLater =
-                    Epoch.isBefore(members.epoch().code(), before.epoch().code());
-            List<ClientInfo> clients = (isLater ? before : members).clients();
-            return RestoredConfig.of(clusterId, members, target.newUsigs(members), clients, before, first);
+            ClusterConfig newest = RestoredConfig.newer(before, members);
+            return RestoredConfig.of(
+                    clusterId,
+                    members.withAdministrators(newest.administrators()),
+                    target.newUsigs(members),
+                    newest.clients(),
+                    newest.revokedClients(),
+                    before,
+                    first);
         });
     }
 

@@ -68,14 +68,12 @@ final class RestoredConfig {
         return List.copyOf(all.values());
     }
 
-    /** Founders know no revoked clients, but a later configuration of the old cluster may. */
-    private static NumberRanges revoked(ClusterConfig old, ClusterConfig members, List<ClientInfo> clients) {
-        if (!old.versions().has(Versions.Feature.REVOKED_CLIENTS)) {
-            return NumberRanges.NONE;
-        }
-        return members.revokedClients().containsAll(old.revokedClients()) && clients.equals(members.clients())
-                ? members.revokedClients()
-                : old.revokedClients();
+    /** The configuration with the newer keys. That is {@code other}, unless it is of an earlier change or of another cluster. */
+    static ClusterConfig newer(ClusterConfig one, ClusterConfig other) {
+        return other.clusterId().equals(one.clusterId())
+                        && other.epoch().number() >= one.epoch().number()
+                ? other
+                : one;
     }
 
     /** @param members names the protocol, the replicas and the administrators */
@@ -84,6 +82,7 @@ final class RestoredConfig {
             ClusterConfig members,
             Optional<UsigConfig> usigs,
             List<ClientInfo> clients,
+            NumberRanges revoked,
             ClusterConfig old,
             Epoch first) {
         boolean hasRights = old.versions().has(Versions.Feature.BACKUPS);
@@ -98,7 +97,7 @@ final class RestoredConfig {
                     .usig(usigs)
                     .epoch(first)
                     .versions(old.versions())
-                    .revokedClients(revoked(old, members, clients))
+                    .revokedClients(old.versions().has(Versions.Feature.REVOKED_CLIENTS) ? revoked : NumberRanges.NONE)
                     .build();
         } catch (IllegalArgumentException e) {
             throw new ConfigException("the new members do not fit the old cluster: " + e.getMessage(), e);

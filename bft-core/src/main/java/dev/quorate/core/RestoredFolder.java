@@ -33,6 +33,7 @@ final class RestoredFolder {
             throw new ConfigException(path + " holds a cluster already: restore into a new folder");
         }
         if (old.isPresent()) {
+            PrivateFiles.createFolderLike(path, old.get().path());
             SignatureScheme scheme = SignatureScheme.named(old.get().config().signatureScheme());
             String names = "{replica,client,admin}-*.{key,key.next}";
             try (DirectoryStream<Path> files =

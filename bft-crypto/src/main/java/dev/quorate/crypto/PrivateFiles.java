@@ -13,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -92,20 +91,49 @@ public final class PrivateFiles {
             return;
         }
         Map<String, Object> folder = Files.readAttributes(made.toAbsolutePath().getParent(), "unix:uid,gid");
-        if (folder.get("uid").equals(ROOT)) {
-            return;
+        if (!folder.get("uid").equals(ROOT)) {
+            give(made, folder);
         }
-        try (Stream<Path> all = Files.walk(made)) {
-            // Contents first, and no links: the folder's owner must not be able to swap in another of root's files.
-            for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-                Map<String, Object> own = Files.readAttributes(each, "unix:uid,nlink,isDirectory", NOFOLLOW_LINKS);
-                if (own.get("uid").equals(ROOT)
-                        && (own.get("nlink").equals(1) || own.get("isDirectory").equals(true))) {
-                    Files.setAttribute(each, "unix:gid", folder.get("gid"), NOFOLLOW_LINKS);
-                    Files.setAttribute(each, "unix:uid", folder.get("uid"), NOFOLLOW_LINKS);
+    }
+
+    /** Contents first, and no links: the folder's owner must not be able to swap in another of root's files. */
+    private static void give(Path path, Map<String, Object> owner) throws IOException {
+        if (path.endsWith("lost+found")) {
+            return; // It belongs to the file system, and only root may list it.
+        }
+        if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+            try (Stream<Path> files = Files.list(path)) {
+                for (Path file : files.toList()) {
+                    give(file, owner);
                 }
             }
         }
+        Map<String, Object> own = Files.readAttributes(path, "unix:uid,nlink,isDirectory", NOFOLLOW_LINKS);
+        if (own.get("uid").equals(ROOT)
+                && (own.get("nlink").equals(1) || own.get("isDirectory").equals(true))) {
+            Files.setAttribute(path, "unix:gid", owner.get("gid"), NOFOLLOW_LINKS);
+            Files.setAttribute(path, "unix:uid", owner.get("uid"), NOFOLLOW_LINKS);
+        }
+    }
+
+    /**
+     * Makes a folder that takes the place of {@code model}, unless it exists. Nobody else gets more rights to it than to the model. If
+     * root makes it, it gets the model's owner.
+     */
+    public static void createFolderLike(Path folder, Path model) throws IOException {
+        if (exists(folder)) {
+            return;
+        }
+        Path parent = Files.createDirectories(folder.toAbsolutePath().getParent());
+        if (hasPermissions(folder)) {
+            String ofOthers = PosixFilePermissions.toString(Files.getPosixFilePermissions(model))
+                    .substring(3);
+            Files.createDirectories(folder, ownerOnly(folder, "rwx" + ofOthers));
+            give(folder, Files.readAttributes(model, "unix:uid,gid"));
+        } else {
+            Files.createDirectories(folder);
+        }
+        syncDirectory(parent);
     }
 
     /**

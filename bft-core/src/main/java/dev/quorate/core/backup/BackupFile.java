@@ -2,7 +2,6 @@ package dev.quorate.core.backup;
 
 import dev.quorate.core.Backup;
 import dev.quorate.crypto.PrivateFiles;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -17,7 +16,7 @@ import java.nio.file.StandardOpenOption;
  * A backup on its way to a file. It has a temporary name until it is complete, synced and verified, and only its owner may read it.
  * It never replaces a file. Closing it, or the end of the process, deletes what was not published. Not thread-safe.
  */
-public final class BackupFile implements Closeable {
+public final class BackupFile implements BackupTarget {
     private final Path target;
     private final Path temporary;
     private final FileChannel channel;
@@ -46,13 +45,14 @@ public final class BackupFile implements Closeable {
         }
     }
 
-    /** Discards all that was written, and writes a head. */
+    @Override
     public BackupWriter begin(BackupHead head) throws IOException {
         channel.truncate(0);
         return new BackupWriter(Channels.newOutputStream(channel), head);
     }
 
     /** After {@link BackupWriter#finish}: syncs the file, reads and verifies all of it, and gives it its name. */
+    @Override
     public Backup publish(Trust trust) throws IOException {
         channel.force(true);
         channel.close();

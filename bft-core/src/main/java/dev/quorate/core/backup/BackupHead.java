@@ -1,11 +1,14 @@
 package dev.quorate.core.backup;
 
+import dev.quorate.core.Backup;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -69,5 +72,20 @@ public record BackupHead(
     /** The position of the state. */
     public SequenceNumber checkpoint() {
         return certificate.sequenceNumber();
+    }
+
+    /** Describes a whole backup that begins with this head. */
+    Backup describe(boolean isConfigProven, SequenceNumber position, StateParts state, long bytes, Digest digest) {
+        long entries = state.map().map(MapRoot::size).orElse(0L);
+        return new Backup(
+                config,
+                isConfigProven,
+                checkpoint(),
+                position,
+                entries,
+                List.copyOf(serviceFiles.keySet()),
+                fingerprint(),
+                bytes,
+                digest);
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.core.backup;
 import dev.quorate.core.Backup;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.crypto.Bytes;
@@ -30,6 +29,9 @@ public final class BackupReader {
     private final boolean isConfigProven;
     private final StateParts state;
 
+    /** Null until {@link #finish} has read it. */
+    private Tail tail;
+
     /** Reads and verifies the head. The caller closes {@code stream}. */
     public BackupReader(InputStream stream, Trust trust) throws IOException {
         in = new RecordInput(stream);
@@ -48,7 +50,7 @@ public final class BackupReader {
     /** The same for a stream, which the caller closes. */
     public static Backup verify(InputStream stream, Trust trust) throws IOException {
         BackupReader reader = new BackupReader(stream, trust);
-        return reader.finish(new TailCheck(reader.head, trust));
+        return reader.finish(new Tails(trust));
     }
 
     public BackupHead head() {
@@ -81,14 +83,12 @@ public final class BackupReader {
         return id.isEmpty() ? Optional.empty() : Optional.of(new MapNode(id.get(), nextPart()));
     }
 
-    /** Gives the tail's frames to {@code tail}, and verifies the end mark. */
-    public Backup finish(TailCheck tail) throws IOException {
+    /** Verifies the tail with {@code tails}, and the end mark. */
+    public Backup finish(Tails tails) throws IOException {
         while (!state.isComplete()) {
             nextPart();
         }
-        for (Optional<Bytes> frame = in.next(RecordKind.TAIL); frame.isPresent(); frame = in.next(RecordKind.TAIL)) {
-            tail.accept(frame.get());
-        }
+        tail = tails.read(head, () -> in.next(RecordKind.TAIL));
         Bytes end = in.require(RecordKind.END);
         if (end.length() != RecordKind.END.maxBytes()
                 || !end.last(Digest.LENGTH).equals(in.beforeEnd().toBytes())) {
@@ -97,21 +97,22 @@ public final class BackupReader {
         }
         in.requireEndOfFile();
         long claimed = end.unsafeBuffer().getLong();
-        SequenceNumber proven = tail.end();
+        SequenceNumber proven = tail.end(head.checkpoint());
         if (claimed != proven.value()) {
             throw new InvalidBackupException("the backup's end mark claims position " + claimed
                     + ", but its content proves position " + proven.value());
         }
-        return new Backup(
-                head.config(),
-                isConfigProven,
-                head.checkpoint(),
-                proven,
-                state.map().map(MapRoot::size).orElse(0L),
-                List.copyOf(head.serviceFiles().keySet()),
-                head.fingerprint(),
-                in.position(),
-                in.digest());
+        return head.describe(isConfigProven, proven, state, in.position(), in.digest());
+    }
+
+    /** After {@link #finish}. */
+    Tail tail() {
+        return tail;
+    }
+
+    /** Where the content of the node that was read last begins in the file. */
+    long offsetOf(MapNode last) {
+        return in.position() - Integer.BYTES - last.content().length();
     }
 
     private Bytes nextPart() throws IOException {

@@ -4,13 +4,14 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.Limit;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -50,10 +51,7 @@ public final class BackupSet {
     public static BackupSet read(
             List<Path> paths, Trust trust, Optional<ClusterConfig> trusted, Consumer<String> progress)
             throws IOException {
-        List<VerifiedFile> files = new ArrayList<>();
-        for (Path path : paths) {
-            files.add(VerifiedFile.read(path, trust, progress));
-        }
+        List<VerifiedFile> files = VerifiedFile.readAll(paths, trust, progress);
         VerifiedFile newest = files.stream()
                 .max(Comparator.comparing(VerifiedFile::config, BY_EPOCH).thenComparing(VerifiedFile::isConfigProven))
                 .orElseThrow(() -> new ConfigException("name at least one backup"));
@@ -131,16 +129,30 @@ public final class BackupSet {
         return base.head().serviceFiles();
     }
 
-    /** Throws if a backup has service files, and so suggests that {@code folder}, which has none, has lost them. */
-    public void requireNoServiceFiles(Path folder) throws InvalidBackupException {
+    /** Throws if a backup has a service file that {@code folder} lacks. The service would otherwise run with its defaults. */
+    public void requireServiceFilesIn(Path folder) throws IOException {
         for (VerifiedFile file : files) {
-            if (!file.head().serviceFiles().isEmpty()) {
-                throw new InvalidBackupException(file.path() + " has the settings "
-                        + file.head().serviceFiles().keySet()
-                        + ", which nobody has signed, and " + folder + " has none. Put your own copies there,"
-                        + " or use the fingerprint that you recorded. If the cluster had none, distrust the file");
+            List<String> missing = file.head().serviceFiles().keySet().stream()
+                    .filter(name -> Files.notExists(folder.resolve(name)))
+                    .toList();
+            if (!missing.isEmpty()) {
+                throw new InvalidBackupException(
+                        file.path() + " has the settings " + missing
+                                + ", which nobody has signed, and " + folder + " lacks them. Put your own copies there,"
+                                + " or restore with the fingerprint that you recorded. If the cluster had no such file, distrust the backup");
             }
         }
+    }
+
+    /** The same files, continued from the newest state from which their tails reach {@code last}. Unchanged if there is none. */
+    public BackupSet reaching(SequenceNumber last) {
+        return tail.certificates().headMap(last, true).descendingMap().values().stream()
+                .filter(certificate -> !config.epoch().begin().isAfter(certificate.sequenceNumber()))
+                .filter(certificate -> !last.isAfter(tail.end(certificate.sequenceNumber())))
+                .flatMap(certificate -> files.stream().filter(file -> file.holds(certificate)))
+                .findFirst()
+                .map(earlier -> new BackupSet(files, config, tail, earlier))
+                .orElse(this);
     }
 
     /** The position of the state. */
@@ -174,14 +186,22 @@ public final class BackupSet {
     public SequenceNumber last(Optional<SequenceNumber> upTo) throws InvalidBackupException {
         SequenceNumber last = upTo.orElse(position());
         long end = position().value();
-        if (last.value() > end || checkpoint().isAfter(last)) {
+        // Votes also show a gap if the certificate was lost.
+        long reached = Math.max(
+                stable().value(), tail.lastVoted().value() - config.limits().get(Limit.WINDOW));
+        if (checkpoint().isAfter(last)) {
+            throw new ConfigException(
+                    "these backups hold the state at position " + checkpoint().value()
+                            + ", and a state cannot be taken back to position " + last.value()
+                            + ". Use an older backup. A stopped replica may still have an earlier state: try 'backup --stores --up-to "
+                            + last.value() + "' on each store");
+        } else if (last.value() > end) {
             throw new ConfigException("these backups can be restored up to a position from "
                     + checkpoint().value() + " to " + end + ", not " + last.value());
-        } else if (upTo.isEmpty() && stable().isAfter(last)) {
+        } else if (upTo.isEmpty() && reached > end) {
             throw new InvalidBackupException(
                     "the backups end at position " + end + ", but prove that the cluster reached "
-                            + stable().value()
-                            + ". Add the backups of the other stores, or make them again together with"
+                            + reached + ". Add the backups of the other stores, or make them again together with"
                             + " these files. To give up the rest, restore up to " + end);
         }
         Optional<SequenceNumber> future = firstInFuture(last, System.currentTimeMillis());

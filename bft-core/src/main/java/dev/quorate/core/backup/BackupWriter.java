@@ -1,5 +1,6 @@
 package dev.quorate.core.backup;
 
+import dev.quorate.core.Backup;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.NodeId;
@@ -24,9 +25,13 @@ public final class BackupWriter {
 
     private final RecordOutput out;
     private final StateParts state;
+    private final BackupHead head;
+
+    private SequenceNumber end = SequenceNumber.ZERO;
 
     /** Writes the head. The caller closes {@code stream}. */
     public BackupWriter(OutputStream stream, BackupHead head) throws IOException {
+        this.head = head;
         out = new RecordOutput(stream);
         state = new StateParts(head.certificate());
         HeadRecords.write(head, out);
@@ -61,11 +66,17 @@ public final class BackupWriter {
      */
     public void finish(SequenceNumber position) throws IOException {
         requireState();
-        ByteBuffer end = ByteBuffer.allocate(RecordKind.END.maxBytes())
+        end = position;
+        ByteBuffer mark = ByteBuffer.allocate(RecordKind.END.maxBytes())
                 .putLong(position.value())
                 .put(out.digest().toArray());
-        out.write(RecordKind.END, Bytes.wrap(end.array()));
+        out.write(RecordKind.END, Bytes.wrap(mark.array()));
         out.flush();
+    }
+
+    /** After {@link #finish}: describes what it has written. */
+    Backup written(Trust trust) throws InvalidBackupException {
+        return head.describe(trust.provesConfig(head), end, state, out.position(), out.digest());
     }
 
     /** How many bytes it has written. */

@@ -30,7 +30,6 @@ import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -163,7 +162,7 @@ public final class Reexecution implements Closeable {
             Seeds.keep(store, decided.end(), state);
             return true;
         } finally {
-            PrivateFiles.giveToFolderOwner(directory);
+            SeededStore.giveToOwner(directory);
         }
     }
 

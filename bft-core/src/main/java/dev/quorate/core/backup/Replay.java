@@ -140,9 +140,9 @@ final class Replay {
     }
 
     /** After {@link #run}: the state for a new cluster. Sessions, kept results, rejoins, the epoch's end and MinBFT's starts all name members of the old one. */
-    StateImage stateForNewCluster() throws IOException {
+    StateImage stateForNewCluster(SequenceNumber begin) throws IOException {
         return snapshot(
-                parts.execution.executed(),
+                begin,
                 Bookkeeping.of(
                         new Bookkeeping.Head(head.timeMillis(), Optional.empty(), new TreeMap<>(), Bytes.EMPTY),
                         new SessionTable(config.limits())));

@@ -12,6 +12,7 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,11 +29,19 @@ public final class RunningBackup {
     /** With the pauses after a refusal, these outlast the hold of a backup that was killed. */
     static final int ATTEMPTS = 5;
 
+    /** Each attempt orders a request, so a pause grows to this fraction of the time that a backup has waited. */
+    private static final int PAUSE_DIVISOR = 20;
+
     /** Where the bytes of a backup go. */
     @FunctionalInterface
     public interface Destination {
         /** Discards what earlier attempts have written, and writes a head. */
         BackupWriter begin(BackupHead head) throws IOException;
+
+        /** False once something was written that cannot be discarded. */
+        default boolean canBegin() {
+            return true;
+        }
     }
 
     /** Ends an attempt; the message says why. */
@@ -67,12 +76,19 @@ public final class RunningBackup {
     public static Backup take(
             BackupChannel channel, Path target, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
-        RunningBackup backup = new RunningBackup(channel, serviceFiles, listener);
         try (BackupFile file = new BackupFile(target)) {
-            backup.write(file::begin);
-            listener.onVerifying();
-            return file.publish(Trust.in(backup.config));
+            return take(channel, file, serviceFiles, listener);
         }
+    }
+
+    /** The same for any target, which the caller closes. */
+    public static Backup take(
+            BackupChannel channel, BackupTarget target, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        RunningBackup backup = new RunningBackup(channel, serviceFiles, listener);
+        backup.write(target);
+        listener.onVerifying();
+        return target.publish(Trust.in(backup.config));
     }
 
     /** The same without a file. The caller verifies what was written. */
@@ -83,18 +99,30 @@ public final class RunningBackup {
     }
 
     private void write(Destination file) throws IOException, InterruptedException {
-        for (int attempt = 1; ; attempt++) {
+        long beganMillis = channel.nowMillis();
+        int failures = 0;
+        while (true) {
             try {
                 attempt(file);
                 return;
             } catch (AttemptFailedException e) {
-                if (attempt == ATTEMPTS) {
+                boolean isBusy = e.reason == InvocationException.Reason.OVERLOADED;
+                long waitedMillis = channel.nowMillis() - beganMillis;
+                failures = isBusy && listener.keepsWaiting(Duration.ofMillis(waitedMillis)) ? 0 : failures + 1;
+                if (!file.canBegin()) {
+                    throw new InvocationException(
+                            e.reason,
+                            "a backup into a pipe or a stream cannot start over: " + e.getMessage()
+                                    + ". Discard its output, and take it again");
+                } else if (failures == ATTEMPTS) {
                     throw new InvocationException(
                             e.reason, "gave up the backup after " + ATTEMPTS + " attempts: " + e.getMessage());
                 }
                 listener.onRetry(e.getMessage());
-                boolean isBusy = e.reason == InvocationException.Reason.OVERLOADED;
-                pause(isBusy ? limit(Limit.CLIENT_TIMEOUT) / (ATTEMPTS - 2) : 0);
+                pause(
+                        isBusy
+                                ? Math.max(limit(Limit.CLIENT_TIMEOUT) / (ATTEMPTS - 2), waitedMillis / PAUSE_DIVISOR)
+                                : 0);
             }
         }
     }

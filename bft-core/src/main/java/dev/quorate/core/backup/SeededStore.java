@@ -17,19 +17,26 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A replica's store while a state is put into it. It has a temporary name until it is complete, and never replaces a store. Closing
- * it deletes what was not published. Not thread-safe.
+ * A replica's store while a state is put into it. It is built in a subdirectory of its own directory, which may be a mount point, and
+ * never replaces a store. Closing it deletes what was not published. Not thread-safe.
  */
 final class SeededStore implements Closeable {
+    private static final String TEMPORARY = "store.partial";
+    /** The root of a new file system has it. */
+    private static final String LOST_AND_FOUND = "lost+found";
+    /** A store without this file counts as lost, so it comes last. */
+    private static final String MARK = "mark";
+
     private final Path target;
     private final Path temporary;
+    private final boolean existed;
     private final ReplicaStore store;
 
     /** Null until it is needed: a service without a map leaves no engine's files. */
@@ -37,8 +44,9 @@ final class SeededStore implements Closeable {
 
     SeededStore(Path directory, StoreOwner owner) throws IOException {
         requireNone(directory);
-        target = Files.exists(directory) ? directory.toRealPath() : directory.toAbsolutePath();
-        temporary = target.resolveSibling(target.getFileName() + ".partial");
+        target = directory;
+        temporary = directory.resolve(TEMPORARY);
+        existed = PrivateFiles.exists(directory);
         if (Files.exists(temporary)) {
             StoppedStore.open(new DirectoryDisk(temporary)).close(); // Throws if another command is filling it.
             deleteTemporary();
@@ -46,15 +54,28 @@ final class SeededStore implements Closeable {
         store = FileStore.in(temporary).open(owner).store();
     }
 
-    /** Throws unless the directory is empty or missing. */
+    /** Whether a directory is missing, or holds nothing of a store. */
+    static boolean isEmpty(Path directory) throws IOException {
+        return !PrivateFiles.exists(directory)
+                || list(directory).stream()
+                        .map(SeededStore::name)
+                        .allMatch(Set.of(TEMPORARY, LOST_AND_FOUND)::contains);
+    }
+
+    /** Throws unless the directory {@linkplain #isEmpty is empty}. */
     static void requireNone(Path directory) throws IOException {
-        if (!PrivateFiles.exists(directory)) {
-            return;
+        if (!isEmpty(directory)) {
+            throw new ConfigException(directory
+                    + " is not empty, and a store is never overwritten: move its files away, or use another folder");
         }
-        try (Stream<Path> files = Files.list(directory)) {
-            if (files.findAny().isPresent()) {
-                throw new ConfigException(directory
-                        + " is not empty, and a store is never overwritten: move it away, or" + " use another folder");
+    }
+
+    /** Gives what root has written into a store to the owner of the cluster's folder. Behind a link, the directory's own owner gets it. */
+    static void giveToOwner(Path directory) throws IOException {
+        PrivateFiles.giveToFolderOwner(directory);
+        if (Files.isSymbolicLink(directory)) {
+            for (Path file : list(directory)) {
+                PrivateFiles.giveToFolderOwner(file);
             }
         }
     }
@@ -77,15 +98,31 @@ final class SeededStore implements Closeable {
         Seeds.keep(store, at, image);
     }
 
-    /** Gives the store its name. */
+    /** Moves the store's files into their place. */
     void publish(List<LogEntry.Logged> records) throws IOException {
         Seeds.mark(store, records);
         closeFiles();
-        PrivateFiles.giveToFolderOwner(temporary);
         requireNone(target);
-        Files.deleteIfExists(target);
-        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        PrivateFiles.syncDirectory(target.getParent());
+        giveToOwner(target);
+        for (Path file : list(temporary)) {
+            if (!name(file).equals(MARK)) {
+                Files.move(file, target.resolve(name(file)));
+            }
+        }
+        PrivateFiles.syncDirectory(target);
+        Files.move(temporary.resolve(MARK), target.resolve(MARK));
+        Files.delete(temporary);
+        PrivateFiles.syncDirectory(target);
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    private static String name(Path file) {
+        return file.getFileName().toString();
     }
 
     private void closeFiles() throws IOException {
@@ -112,6 +149,9 @@ final class SeededStore implements Closeable {
             closeFiles();
         } finally {
             deleteTemporary();
+            if (!existed && list(target).isEmpty()) {
+                Files.delete(target);
+            }
         }
     }
 }

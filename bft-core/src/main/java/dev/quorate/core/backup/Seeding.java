@@ -14,6 +14,7 @@ import dev.quorate.core.map.MapStore;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.runtime.Seeds;
+import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.StoppedStore;
@@ -35,7 +36,7 @@ public final class Seeding {
     @FunctionalInterface
     public interface Founder<T> {
         /**
-         * Runs before any store gets its name.
+         * Runs before any store is published.
          *
          * @param old the old cluster's last configuration
          * @param last the last position with data of the old cluster
@@ -44,6 +45,9 @@ public final class Seeding {
          */
         T found(ClusterConfig old, SequenceNumber last, ChangedResults changes, Epoch first) throws IOException;
     }
+
+    /** More positions than a cluster uses between a backup and its loss: 35 years of a thousand batches a second. */
+    private static final long SKIPPED_POSITIONS = 1L << 40;
 
     private Seeding() {}
 
@@ -72,14 +76,15 @@ public final class Seeding {
             Replay replay = new Replay(backups.config(), backups.tail(), service);
             install(backups, replay, service, seeded.get(0), progress);
             Replay.Outcome outcome = replay.run(last, progress);
-            StateImage image = replay.stateForNewCluster();
+            SequenceNumber begin = begin(outcome, clusterId);
+            StateImage image = replay.stateForNewCluster(begin);
             for (SeededStore other : seeded.subList(1, seeded.size())) {
-                other.loadMap(outcome.at(), image, id -> node(service, id), progress);
+                other.loadMap(begin, image, id -> node(service, id), progress);
             }
             for (SeededStore store : seeded) {
-                store.keep(outcome.at(), image);
+                store.keep(begin, image);
             }
-            Epoch first = new Epoch(outcome.config().epoch().number() + 1, 0, outcome.at(), image.root(outcome.at()));
+            Epoch first = new Epoch(outcome.config().epoch().number() + 1, 0, begin, image.root(begin));
             T founded = founder.found(outcome.config(), outcome.last(), outcome.changes(), first);
             for (SeededStore store : seeded) {
                 store.publish(List.of());
@@ -88,6 +93,17 @@ public final class Seeding {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    /**
+     * Where the new cluster begins: far beyond every position of the old one, so that a watch that resumes from there has a gap. The
+     * id sets clusters apart that were restored from the same backup.
+     */
+    private static SequenceNumber begin(Replay.Outcome outcome, Bytes clusterId) {
+        long skipped =
+                SKIPPED_POSITIONS + Math.floorMod(clusterId.unsafeBuffer().getLong(), SKIPPED_POSITIONS);
+        return new Window(outcome.config().limits(), SequenceNumber.ZERO)
+                .checkpointAtOrAbove(outcome.at().plus(skipped));
     }
 
     /** Gives the replay the state of the backups. Its map goes into {@code store}. */
@@ -126,7 +142,9 @@ public final class Seeding {
         ClusterConfig config = folder.config();
         StoreOwner owner = new StoreOwner(config.clusterId(), new ReplicaId(number));
         SeededStore.requireNone(folder.storeDirectory(number));
-        VerifiedFile file = VerifiedFile.read(backup, Trust.in(config).withUsigOf(folder.path()), progress);
+        VerifiedFile file = VerifiedFile.readAll(
+                        List.of(backup), Trust.in(config).withUsigOf(folder.path()), progress)
+                .get(0);
         SequenceNumber at = file.head().checkpoint();
         if (at.equals(SequenceNumber.ZERO)) {
             throw new InvalidBackupException(backup + " holds no checkpoint: take a new backup");
@@ -144,6 +162,11 @@ public final class Seeding {
             store.publish(proof(file.head(), config, number));
         }
         return at;
+    }
+
+    /** Whether a directory holds no store, as a new disk does. */
+    public static boolean isEmpty(Path directory) throws IOException {
+        return SeededStore.isEmpty(directory);
     }
 
     /** Whether a directory holds a seeded store with which no replica has started. */

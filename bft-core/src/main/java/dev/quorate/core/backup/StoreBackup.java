@@ -6,14 +6,15 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.map.MapStore;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.runtime.StoredReplica;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.Recovered;
 import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
+import dev.quorate.core.storage.StoredSnapshot;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -21,9 +22,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,28 +39,32 @@ public final class StoreBackup {
      * @param stable the newest checkpoint that is known to be stable. If the file ends before it, it needs another one
      * @param intact how many of the stores that were read have all their records
      * @param incomplete the stores that have lost records, and so do not count as survivors
+     * @param missing for people: each state that a store has, and that the file neither holds nor reaches with its batches
      */
-    public record Outcome(Backup backup, SequenceNumber stable, int intact, List<Path> incomplete) {}
+    public record Outcome(
+            Backup backup, SequenceNumber stable, int intact, List<Path> incomplete, List<String> missing) {}
 
     private record Source(Path directory, StoppedStore store, StoredReplica replica) {}
 
+    /** A certified state that is complete; without an image at position 0. */
+    private record State(StableCertificate certificate, Optional<StateImage> image) {}
+
     private final List<Source> sources;
+    private final List<VerifiedFile> others;
     private final Consumer<String> progress;
+    /** Why a state of the stores cannot be used, by its position. */
+    private final NavigableMap<SequenceNumber, String> unusable = new TreeMap<>();
 
-    /** Why a map could not be read; empty as long as all could. */
-    private String mapTrouble = "";
+    /** Null until a state has a map. */
+    private StoredNodes nodes;
 
-    private StoreBackup(List<Source> sources, Consumer<String> progress) {
+    private StoreBackup(List<Source> sources, List<VerifiedFile> others, Consumer<String> progress) {
         this.sources = sources;
+        this.others = others;
         this.progress = progress;
     }
 
-    /**
-     * Reads the stores of these replicas, and writes the file. Changes nothing in the folder.
-     *
-     * @param others backups of other stores. Their certificates may prove a newer state than these stores can by themselves
-     * @throws StoreException if a store is in use, or belongs to another replica
-     */
+    /** Writes the newest state into a file. Otherwise as the other method. */
     public static Outcome write(
             ClusterFolder folder,
             Collection<Integer> replicas,
@@ -69,20 +73,39 @@ public final class StoreBackup {
             Path target,
             Consumer<String> progress)
             throws IOException {
+        try (BackupFile file = new BackupFile(target)) {
+            return write(folder, replicas, others, serviceFiles, Optional.empty(), file, progress);
+        }
+    }
+
+    /**
+     * Reads the stores of these replicas, and writes the backup. Changes nothing in the folder.
+     *
+     * @param others backups of other stores. Their certificates may prove a newer state than these stores can by themselves, and their
+     *     nodes replace damaged ones
+     * @param upTo a position to which a restore has to be able to go back
+     * @throws StoreException if a store is in use, belongs to another replica, or has nothing that can be proven
+     * @throws ConfigException if the stores no longer reach back to {@code upTo}
+     */
+    public static Outcome write(
+            ClusterFolder folder,
+            Collection<Integer> replicas,
+            List<Path> others,
+            SortedMap<String, Bytes> serviceFiles,
+            Optional<SequenceNumber> upTo,
+            BackupTarget target,
+            Consumer<String> progress)
+            throws IOException {
         ClusterConfig given = folder.config();
         Trust trust = Trust.in(given).withUsigOf(folder.path());
         try (Closeables open = new Closeables()) {
-            BackupFile file = open.add(new BackupFile(target));
             List<Source> sources = new ArrayList<>();
             for (int number : new TreeSet<>(replicas)) {
                 progress.accept("reading " + folder.storeDirectory(number));
                 sources.add(source(folder.storeDirectory(number), given, number, open));
             }
-            List<VerifiedFile> files = new ArrayList<>();
-            for (Path other : others) {
-                files.add(VerifiedFile.read(other, trust, progress));
-            }
-            return new StoreBackup(sources, progress).write(file, files, serviceFiles, trust.usig());
+            return new StoreBackup(sources, VerifiedFile.readAll(others, trust, progress), progress)
+                    .write(target, serviceFiles, upTo, trust.usig());
         }
     }
 
@@ -101,44 +124,66 @@ public final class StoreBackup {
         return new Source(directory, store, new StoredReplica(store.contents(), given, id));
     }
 
-    private Outcome write(BackupFile file, List<VerifiedFile> others, SortedMap<String, Bytes> serviceFiles, Path usig)
+    private Outcome write(
+            BackupTarget target, SortedMap<String, Bytes> serviceFiles, Optional<SequenceNumber> upTo, Path usig)
             throws IOException {
-        BackupHead epoch = newestEpoch(others);
+        BackupHead epoch = newestEpoch();
         ClusterConfig config = epoch.config();
         Tail tail = readLogs(config, usig);
         others.stream()
                 .filter(other -> other.config().fingerprint().equals(config.fingerprint()))
                 .forEach(other -> tail.addAll(other.tail()));
+        State state = newestState(
+                tail.certificates().headMap(upTo.orElse(tail.certificates().lastKey()), true));
+        SequenceNumber at = state.certificate().sequenceNumber();
+        SequenceNumber end = tail.end(at);
+        if (upTo.isPresent() && upTo.get().isAfter(end)) {
+            throw notReached(upTo.get(), tail);
+        }
+        noteUncertified(tail.certificates().lastKey());
+        List<String> missing = List.copyOf(unusable.tailMap(end, false).values());
+        List<Bytes> frames = tail.framesAfter(at);
+        if (!missing.isEmpty() && state.image().isEmpty() && frames.isEmpty()) {
+            // Such a file would restore to an empty cluster.
+            throw new StoreException(
+                    StoreException.Reason.DAMAGED,
+                    "no backup was written: " + String.join("; ", missing)
+                            + ". Add another store's backup with --with, or restore an older backup");
+        }
 
-        StableCertificate certificate = StableCertificate.INITIAL;
-        Optional<StateImage> image = Optional.empty();
-        for (StableCertificate newest : tail.certificates().descendingMap().values()) {
-            image = state(newest);
-            if (image.isPresent()) {
-                certificate = newest;
-                break;
-            }
+        BackupWriter writer =
+                target.begin(new BackupHead(config, epoch.handovers(), state.certificate(), serviceFiles));
+        if (state.image().isPresent()) {
+            Optional<CopiedNodes> counted =
+                    state.image().get().map().map(map -> new CopiedNodes(map, "copying the map", progress));
+            writer.state(state.image().get(), id -> counted.orElseThrow().add(nodes.read(id)));
         }
-        SequenceNumber at = certificate.sequenceNumber();
-        BackupWriter writer = file.begin(new BackupHead(config, epoch.handovers(), certificate, serviceFiles));
-        if (image.isPresent()) {
-            writeState(writer, image.get());
-        }
-        for (Bytes frame : tail.framesAfter(at)) {
+        for (Bytes frame : frames) {
             writer.frame(frame);
         }
-        writer.finish(tail.end(at));
-        progress.accept("verifying the file");
-        Backup backup = file.publish(Trust.inFingerprint(config.fingerprint()).withUsig(usig));
+        writer.finish(end);
+        progress.accept("verifying the backup");
+        Backup backup = target.publish(Trust.inFingerprint(config.fingerprint()).withUsig(usig));
         return new Outcome(
                 backup,
                 tail.certificates().lastKey(),
                 sources.size() - incomplete().size(),
-                incomplete());
+                incomplete(),
+                missing);
+    }
+
+    private static ConfigException notReached(SequenceNumber upTo, Tail tail) {
+        SequenceNumber stable = tail.certificates().lastKey();
+        return new ConfigException(
+                stable.isAfter(upTo)
+                        ? "these stores cannot go back to position " + upTo.value() + ": the checkpoint at position "
+                                + stable.value()
+                                + " has replaced their earlier states and batches. Try the store of the replica that was stopped first, or use an older backup"
+                        : "these stores do not reach position " + upTo.value() + ": leave out --up-to");
     }
 
     /** A head without a state: the newest configuration that a store or a file proves, with the way there. */
-    private BackupHead newestEpoch(List<VerifiedFile> others) {
+    private BackupHead newestEpoch() {
         Stream<BackupHead> ofStores = sources.stream()
                 .map(Source::replica)
                 .map(replica -> new BackupHead(
@@ -163,37 +208,55 @@ public final class StoreBackup {
         return tail;
     }
 
-    private Optional<StateImage> state(StableCertificate certificate) {
-        return sources.stream()
-                .filter(source -> !certificate.equals(StableCertificate.INITIAL))
-                .flatMap(source -> source.replica().state(certificate.sequenceNumber(), certificate.root()).stream())
-                .findFirst();
+    private State newestState(NavigableMap<SequenceNumber, StableCertificate> certificates) throws IOException {
+        for (StableCertificate certificate : certificates.descendingMap().values()) {
+            SequenceNumber at = certificate.sequenceNumber();
+            if (!hasSnapshot(at)) {
+                continue;
+            }
+            Optional<StateImage> image = sources.stream()
+                    .flatMap(source -> source.replica().state(at, certificate.root()).stream())
+                    .findFirst();
+            Optional<String> lack = image.isEmpty()
+                    ? Optional.of("its snapshot is damaged, or is not the one that the replicas have signed")
+                    : lackOfMap(image.get());
+            if (lack.isEmpty()) {
+                return new State(certificate, image);
+            }
+            unusable.put(at, "the state at position " + at.value() + " is incomplete: " + lack.get());
+        }
+        return new State(StableCertificate.INITIAL, Optional.empty());
     }
 
-    private void writeState(BackupWriter writer, StateImage image) throws IOException {
-        Optional<CopiedNodes> counted = image.map().map(map -> new CopiedNodes(map, "copying the map", progress));
-        Map<Source, Optional<MapStore>> maps = new HashMap<>();
-        writer.state(image, id -> {
-            for (Source source : sources) {
-                Optional<Bytes> node = maps.computeIfAbsent(source, this::map).flatMap(map -> map.find(id));
-                if (node.isPresent()) {
-                    return counted.orElseThrow().add(node.get());
+    private boolean hasSnapshot(SequenceNumber at) {
+        return sources.stream()
+                .flatMap(source -> source.store().contents().snapshots().stream())
+                .anyMatch(snapshot -> snapshot.sequenceNumber().equals(at));
+    }
+
+    private Optional<String> lackOfMap(StateImage image) throws IOException {
+        if (image.map().isEmpty()) {
+            return Optional.empty();
+        }
+        nodes = nodes == null
+                ? new StoredNodes(sources.stream().map(Source::store).toList(), others)
+                : nodes;
+        return nodes.lack(image.map().get(), progress);
+    }
+
+    /** In an intact store, such a state is only not stable yet. Any other store may have lost its certificate. */
+    private void noteUncertified(SequenceNumber stable) {
+        for (Source source : sources) {
+            Recovered contents = source.store().contents();
+            for (StoredSnapshot snapshot : contents.snapshots()) {
+                SequenceNumber at = snapshot.sequenceNumber();
+                if (contents.condition() != Condition.INTACT && at.isAfter(stable)) {
+                    unusable.put(
+                            at,
+                            source.directory() + " has a state at position " + at.value()
+                                    + ", but no signatures that prove it");
                 }
             }
-            throw new StoreException(
-                    StoreException.Reason.DAMAGED,
-                    "the map's " + id + " is damaged or missing in every store that was read" + mapTrouble
-                            + ". Read another replica's store together with these");
-        });
-    }
-
-    /** The engine is closed with its store. */
-    private Optional<MapStore> map(Source source) {
-        try {
-            return Optional.of(MapStore.open(source.store().engine(), new MapStore.Memory(0, 0)));
-        } catch (StoreException e) {
-            mapTrouble = " (" + e.getMessage() + ")";
-            return Optional.empty();
         }
     }
 

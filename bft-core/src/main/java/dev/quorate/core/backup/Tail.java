@@ -118,32 +118,28 @@ final class Tail {
                 && config.hasReplica(envelope.sender());
     }
 
-    /** Validates a frame as a replica does, and takes it. Returns what is wrong with it, if anything. */
-    Optional<RejectionReason> add(Bytes frame) throws IOException {
+    /** Validates a frame as a replica does. */
+    Validation validate(Bytes frame) throws IOException {
         Optional<Envelope> envelope = Envelope.unverified(frame).filter(this::concerns);
         if (envelope.isEmpty()) {
-            return Optional.of(RejectionReason.NOT_PERMITTED);
+            return new Validation.Rejected(RejectionReason.NOT_PERMITTED, "it proves nothing in this epoch");
         }
         validator = validator == null ? OfflineParts.validator(config, usig) : validator;
-        Validation validation = validator.validate(
+        return validator.validate(
                 frame, new Peer.OfReplica(new ReplicaId(envelope.get().sender())));
-        if (validation instanceof Validation.Rejected rejected) {
-            return Optional.of(rejected.reason());
-        }
-        sort(((Validation.Accepted) validation).message());
-        return Optional.empty();
     }
 
     /** Takes what concerns it of a store's log. */
     void addLog(StoredReplica replica, Path directory) throws IOException {
-        for (Bytes frame : replica.frames()) {
-            Optional<RejectionReason> rejected = concerns(frame) ? add(frame) : Optional.empty();
-            if (rejected.isPresent()) {
+        for (Bytes frame : replica.frames().stream().filter(this::concerns).toList()) {
+            Validation validation = validate(frame);
+            if (validation instanceof Validation.Rejected rejected) {
                 throw new StoreException(
                         StoreException.Reason.FOREIGN,
-                        directory + " has a record that is not valid in this cluster (" + rejected.get()
+                        directory + " has a record that is not valid in this cluster (" + rejected.reason()
                                 + "): use the cluster.yaml with which its replica ran");
             }
+            add(((Validation.Accepted) validation).message());
         }
     }
 
@@ -152,7 +148,8 @@ final class Tail {
         certificates.putIfAbsent(certificate.sequenceNumber(), certificate);
     }
 
-    private void sort(Verified<? extends Message> verified) {
+    /** Takes a message that {@link #validate} has accepted. */
+    void add(Verified<? extends Message> verified) {
         Message message = verified.message();
         Bytes frame = verified.frame();
         if (message instanceof Stable stable) {
@@ -237,6 +234,14 @@ final class Tail {
         return LongStream.rangeClosed(low.value() + 1, end(low).value())
                 .mapToObj(at -> batch(new SequenceNumber(at)).orElseThrow().digest())
                 .toList();
+    }
+
+    /** The last position for which a correct replica has voted. The cluster had a stable checkpoint within a window below it. */
+    SequenceNumber lastVoted() {
+        return proposals.descendingKeySet().stream()
+                .filter(at -> proposals.get(at).stream().anyMatch(this::hasCorrectVoter))
+                .findFirst()
+                .orElse(SequenceNumber.ZERO);
     }
 
     boolean hasBatches() {

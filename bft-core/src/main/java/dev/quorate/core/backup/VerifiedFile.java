@@ -4,12 +4,18 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.backup.BackupReader.MapNode;
 import dev.quorate.core.map.MapLoader;
+import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.state.StateImage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -23,9 +29,13 @@ record VerifiedFile(Path path, Trust trust, BackupHead head, boolean isConfigPro
     }
 
     /** Reads the whole file. A refusal names it. */
-    static VerifiedFile read(Path path, Trust trust, Consumer<String> progress) throws IOException {
+    private static VerifiedFile read(Path path, Trust trust, Tails tails, Consumer<String> progress)
+            throws IOException {
         if (Files.isDirectory(path)) {
             throw new InvalidBackupException(path + ": not a backup, but a folder");
+        } else if (Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+            throw new InvalidBackupException(
+                    path + " is a pipe or a device, but has to be read twice: copy it into a file");
         }
         try (InputStream stream = Files.newInputStream(path)) {
             progress.accept("verifying " + path);
@@ -36,12 +46,21 @@ record VerifiedFile(Path path, Trust trust, BackupHead head, boolean isConfigPro
             for (Optional<MapNode> node = reader.nextNode(); node.isPresent(); node = reader.nextNode()) {
                 counted.orElseThrow().add(node.get().content());
             }
-            TailCheck check = new TailCheck(reader.head(), trust);
-            reader.finish(check);
-            return new VerifiedFile(path, trust, reader.head(), reader.isConfigProven(), check.tail());
+            reader.finish(tails);
+            return new VerifiedFile(path, trust, reader.head(), reader.isConfigProven(), reader.tail());
         } catch (InvalidBackupException e) {
             throw new InvalidBackupException(path + ": " + e.getMessage());
         }
+    }
+
+    /** Reads several files, which share the frames that they have in common. */
+    static List<VerifiedFile> readAll(List<Path> paths, Trust trust, Consumer<String> progress) throws IOException {
+        Tails tails = new Tails(trust);
+        List<VerifiedFile> files = new ArrayList<>();
+        for (Path path : paths) {
+            files.add(read(path, trust, tails, progress));
+        }
+        return files;
     }
 
     ClusterConfig config() {
@@ -67,5 +86,17 @@ record VerifiedFile(Path path, Trust trust, BackupHead head, boolean isConfigPro
                 taker.take(image.get(), id -> reader.nextNode().orElseThrow().content());
             }
         }
+    }
+
+    /** Reads the file again, and returns where the content of each of its nodes begins. */
+    Map<NodeId, Long> nodeOffsets() throws IOException {
+        Map<NodeId, Long> offsets = new HashMap<>();
+        try (InputStream stream = Files.newInputStream(path)) {
+            BackupReader reader = new BackupReader(stream, trust);
+            for (Optional<MapNode> node = reader.nextNode(); node.isPresent(); node = reader.nextNode()) {
+                offsets.put(node.get().id(), reader.offsetOf(node.get()));
+            }
+        }
+        return offsets;
     }
 }

@@ -23,8 +23,10 @@ import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -91,20 +93,32 @@ class LyingHeadTest {
     }
 
     @Test
-    void validVotesCannotFillTheHeap() {
-        TailCheck check = new TailCheck(state.head(), Trust.in(cluster.config()), 16_384);
+    void validVotesCannotFillTheHeapAlsoFromSeveralFiles() throws IOException {
+        Tails tails = new Tails(Trust.in(cluster.config()), 64_000);
+        tails.read(state.head(), votes(1));
 
-        assertThatThrownBy(() -> {
-                    for (int at = 1; at <= 100; at++) {
-                        Prepare vote = new Prepare(
-                                new ReplicaId(1),
-                                View.ZERO,
-                                new SequenceNumber(at),
-                                state.certificate().root());
-                        check.accept(keys.replicaSealer(1).seal(vote).frame());
-                    }
-                })
-                .hasMessageContaining("does not fit into the heap");
+        assertThatThrownBy(() -> tails.read(state.head(), votes(2))).hasMessageContaining("does not fit into the heap");
+    }
+
+    @Test
+    void equalTailsAreHeldOnce() throws IOException {
+        Tails tails = new Tails(Trust.in(cluster.config()), 64_000);
+        for (int file = 0; file < 4; file++) {
+            tails.read(state.head(), votes(1));
+        }
+    }
+
+    /** More than half of what fits into the heap of these tests. */
+    private Tails.Frames votes(int replica) {
+        Iterator<Bytes> frames = IntStream.rangeClosed(1, 30)
+                .mapToObj(at -> new Prepare(
+                        new ReplicaId(replica),
+                        View.ZERO,
+                        new SequenceNumber(at),
+                        state.certificate().root()))
+                .map(vote -> keys.replicaSealer(replica).seal(vote).frame())
+                .iterator();
+        return () -> frames.hasNext() ? Optional.of(frames.next()) : Optional.empty();
     }
 
     private StableCertificate certificate(SequenceNumber at) {

@@ -23,10 +23,13 @@ import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -326,6 +329,45 @@ class RunningBackupTest {
         assertTakesTheState();
 
         assertThat(retries).isEmpty();
+    }
+
+    @Test
+    void itWaitsForOtherBackupsAsLongAsItsListenerWants() throws Exception {
+        all((fetch, right) -> replicas.deliver(
+                replicas.nowMillis() < 600_000 ? BackupPart.busy(right.replica(), fetch.id(), new ClientId(7)) : right,
+                DELAY_MILLIS));
+        BackupListener patient = new BackupListener() {
+            @Override
+            public boolean keepsWaiting(Duration waited) {
+                retries.add(waited.toString());
+                return true;
+            }
+        };
+
+        assertThat(RunningBackup.take(replicas, temp.resolve("backup"), Map.of(), patient)
+                        .position())
+                .isEqualTo(state.at());
+        assertThat(retries).as("its pauses grow").hasSizeBetween(10, 80);
+    }
+
+    @Test
+    void aStreamGetsAWholeBackupOrOneWithoutAnEnd() throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Trust trust = Trust.in(state.config());
+        Backup written = RunningBackup.take(replicas, new BackupStream(out), SignedState.FILES, BackupListener.NONE);
+        assertThat(BackupReader.verify(new ByteArrayInputStream(out.toByteArray()), trust))
+                .isEqualTo(written);
+
+        out.reset();
+        all((fetch, right) -> {
+            if (fetch.nodes().isEmpty()) {
+                replicas.deliver(right, DELAY_MILLIS);
+            }
+        });
+        assertThatThrownBy(() -> RunningBackup.take(replicas, new BackupStream(out), Map.of(), BackupListener.NONE))
+                .hasMessageContaining("cannot start over");
+        assertThatThrownBy(() -> BackupReader.verify(new ByteArrayInputStream(out.toByteArray()), trust))
+                .hasMessageContaining("cut short");
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.quorate.simulator.check;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.backup.BackupReader;
-import dev.quorate.core.backup.TailCheck;
+import dev.quorate.core.backup.Tails;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.crypto.Digest;
@@ -45,8 +45,7 @@ public final class BackupsChecker {
         try {
             Trust trust = Trust.in(trusted);
             BackupReader reader = new BackupReader(new ByteArrayInputStream(file), trust);
-            SequenceNumber at =
-                    reader.finish(new TailCheck(reader.head(), trust)).checkpoint();
+            SequenceNumber at = reader.finish(new Tails(trust)).checkpoint();
             if (notBefore.isAfter(at)) {
                 return violation("is of " + at + ", but " + notBefore + " was acknowledged before it began");
             }

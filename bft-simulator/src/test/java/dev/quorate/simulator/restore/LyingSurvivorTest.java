@@ -20,6 +20,7 @@ import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
+import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.Prepare;
@@ -197,6 +198,17 @@ class LyingSurvivorTest {
         Path lie = file(4, prepare(0, 0, 1, Batch.MARKER));
 
         assertThatThrownBy(() -> restored(file(0, stable(4)), lie)).hasMessageContaining("gives another state");
+    }
+
+    @Test
+    void votesFarAheadProveAGapButAPrimaryAloneDoesNot() throws IOException {
+        Verified<MinPrepare> late = prepare(0, 0, 100_000, batch("add x 1"));
+        Verified<MinCommit> vote = scenario.played(1)
+                .seal(new MinCommit(new ReplicaId(1), late.message().header(), late.ui()));
+
+        assertThat(read(file(0, late)).last(Optional.empty())).isEqualTo(SequenceNumber.ZERO);
+        assertThatThrownBy(() -> read(file(0, late, vote)).last(Optional.empty()))
+                .hasMessageContaining("prove that the cluster reached");
     }
 
     private void atLevelWithMarkers() {

@@ -10,6 +10,7 @@ import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.backup.BackupChannel;
+import dev.quorate.core.backup.BackupTarget;
 import dev.quorate.core.backup.RunningBackup;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.FetchBackup;
@@ -17,7 +18,6 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,11 +43,11 @@ final class ClientBackups implements BackupChannel {
         this.onLoop = onLoop;
     }
 
-    Backup take(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
+    Backup take(BackupTarget target, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
         driver.backupAnswers().open();
         try {
-            return RunningBackup.take(this, file, serviceFiles, listener);
+            return RunningBackup.take(this, target, serviceFiles, listener);
         } finally {
             driver.backupAnswers().close();
         }

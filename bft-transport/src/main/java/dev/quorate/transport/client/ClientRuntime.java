@@ -18,6 +18,9 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.backup.BackupFile;
+import dev.quorate.core.backup.BackupStream;
+import dev.quorate.core.backup.BackupTarget;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.Peer;
@@ -33,6 +36,7 @@ import dev.quorate.transport.channel.TransportLimits;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -239,10 +243,23 @@ public final class ClientRuntime implements BftClient {
     @Override
     public Backup backUp(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
+        try (BackupFile target = new BackupFile(file)) {
+            return backUp(target, serviceFiles, listener);
+        }
+    }
+
+    @Override
+    public Backup backUp(OutputStream out, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        return backUp(new BackupStream(out), serviceFiles, listener);
+    }
+
+    private Backup backUp(BackupTarget target, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
         if (threads.inEventLoop()) {
             throw new IllegalStateException("a backup blocks, so do not take it in a callback of a client");
         }
-        return backups.take(file, serviceFiles, listener);
+        return backups.take(target, serviceFiles, listener);
     }
 
     @Override

@@ -142,7 +142,7 @@ class BadCallsStoryTest {
             Notebook.run(0, "backup", party, backups.get(backups.size() - 1), "--stores");
         }
         for (Path party : parties) {
-            Notebook.run(0, "recover", party, backups, List.of(terms));
+            Notebook.run(1, "recover", party, backups, List.of(terms));
             decisions.add(party.resolve("epoch-" + recoveries + "-admin-" + decisions.size() + ".decision"));
         }
         for (Path party : parties) {

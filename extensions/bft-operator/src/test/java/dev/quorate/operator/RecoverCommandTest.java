@@ -109,10 +109,13 @@ class RecoverCommandTest {
             Files.copy(cluster.folder().configFile(), second.resolve("cluster.yaml"));
             Path decision = folder().resolve("epoch-0-admin-0.decision");
 
-            assertThat(Notebook.run(0, "recover", folder(), backup, "--refuse", bad, "--revoke", "1"))
+            assertThat(Notebook.run(1, "recover", folder(), backup, "--refuse", bad, "--revoke", "1"))
                     .contains("client 1 is revoked", "1 of the 2 signatures");
             assertThat(Notebook.run(2, "recover", folder(), backup, decision, "--refuse", "0@1"))
                     .contains("the options differ");
+            assertThat(Notebook.run(1, "recover", second, backup, decision))
+                    .contains("nothing has been signed", "add --refuse " + bad + " --revoke 1");
+            assertThat(second).isDirectoryNotContaining("glob:**.decision");
             assertThat(Notebook.run(0, "sign", second, decision)).contains("the calls " + bad + " are refused");
             Notebook.run(0, "recover", folder(), backup, decision);
             Replica alone = cluster.start(0);

@@ -7,15 +7,18 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.operator.backup.RecoverCommand;
+import dev.quorate.operator.cli.Program;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -336,6 +339,48 @@ class RecoveryBordersTest {
             Path mail = Files.createDirectory(folder().resolve("recovery"));
 
             Notebook.run(0, "recover", folder(), Files.move(backUp(), mail.resolve("all.backup")));
+        }
+    }
+
+    @Test
+    void aReplicaWithoutItsStoreIsToldThatItDoesNotVouch() throws Exception {
+        try (TestCluster cluster = cluster(Protocol.PBFT).open()) {
+            call(cluster, "a");
+            cluster.killAll();
+            Files.move(cluster.folder().storeDirectory(2), directory.resolve("lost"));
+            Path backup = backUp();
+            assertThat(Notebook.run(0, "recover", folder(), backup)).contains("not carried out for replica 2");
+
+            StringWriter out = new StringWriter();
+            CommandLine program = new CommandLine(new WithService())
+                    .setOut(new PrintWriter(out, true))
+                    .setErr(new PrintWriter(out, true));
+            RecoverCommand.carryOut(
+                    program.getCommandSpec(), folder(), List.of(backup, folder().resolve("epoch-0-admin-0.decision")));
+            assertThat(out.toString())
+                    .containsOnlyOnce("not carried out for replica")
+                    .contains("replica 2");
+        }
+    }
+
+    @Test
+    void volatileCountersRuleOutARecovery() {
+        Notebook.run(0, "init", folder(), "--protocol", "minbft", "--counter", "volatile");
+
+        assertThat(Notebook.run(2, "recover", folder(), folder().resolve("cluster.yaml")))
+                .contains("volatile", "Restore it");
+    }
+
+    @CommandLine.Command(name = "notebook")
+    private static final class WithService implements Program {
+        @Override
+        public String startedAs() {
+            return "notebook";
+        }
+
+        @Override
+        public Optional<ReplicatedService> service(Path folder) {
+            return Optional.of(new Notebook(0));
         }
     }
 }

@@ -129,14 +129,16 @@ class RestoreCommandTest {
 
         // What a crash leaves: half a store under its temporary name, and a whole one without cluster.yaml.
         Files.writeString(
-                Files.createDirectories(directory.resolve("new/store-0.partial"))
+                Files.createDirectories(directory.resolve("new/store-0/store.partial"))
                         .resolve("spare"),
                 "x");
         Files.writeString(
                 Files.createDirectories(folder("new").storeDirectory(3)).resolve("identity"), "x");
         assertThat(run(2, "restore", at("new"), at("whole"), "--from", at("old")))
                 .contains("never overwritten");
-        assertThat(directory.resolve("new").toFile().list()).containsExactlyInAnyOrder("store-3", KvFolder.STORE_FILE);
+        assertThat(directory.resolve("new").toFile().list())
+                .containsExactlyInAnyOrder("store-0", "store-3", KvFolder.STORE_FILE);
+        assertThat(folder("new").storeDirectory(0)).isEmptyDirectory();
         LocalCluster.delete(folder("new").storeDirectory(3));
         assertThat(run(0, "restore", at("new"), at("whole"), "--from", at("old"), "--up-to", "9"))
                 .contains("up to position 9");

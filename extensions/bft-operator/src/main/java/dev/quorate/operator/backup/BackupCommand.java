@@ -18,15 +18,18 @@ import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.WrongAnswers;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.OutputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -36,7 +39,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Write the cluster's whole state to a file that anybody can verify.",
             "It has every write that was acknowledged before the command began, and the *.properties in DIR.",
-            "FILE appears only when it is complete and verified. It is not encrypted, and only you may read it."
+            "A new FILE appears only when it is complete and verified. It is not encrypted, and only you may read it."
         })
 public final class BackupCommand implements Callable<Integer> {
     @Spec
@@ -45,30 +48,64 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin
     private ClientKey key;
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "The file to write. It must not exist.")
+    @Parameters(
+            index = "1",
+            paramLabel = "FILE",
+            description = "The file to write, which must not exist; a pipe; or - for standard output.")
     private Path file;
+
+    @Option(
+            names = "--summary",
+            paramLabel = "RECORD",
+            description = "Append the summary to this file, and print nothing unless something is wrong.")
+    private Path record;
 
     @Mixin
     private StoppedStores stores;
 
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "How long to wait for the backups of others to end (default: 3600).")
+    private long waitSeconds = 3600;
+
+    private BackupOutput output;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (waitSeconds < 0) {
+            throw CliException.mistake("--wait must not be negative");
+        }
         ClusterConfig config = key.config(spec);
         SortedMap<String, Bytes> settings = settings();
-        if (stores.isWanted()) {
-            return stores.backUp(spec, new ClusterFolder(key.path()), settings, file);
-        }
-        Progress progress = new Progress(spec);
-        Backup backup;
+        output = new BackupOutput(spec, file, record);
+        output.check();
+        Progress progress = Progress.onTerminalOnly(spec);
         try {
-            backup = fromRunningCluster(config, settings, progress);
+            if (stores.isWanted()) {
+                stores.backUp(new ClusterFolder(key.path()), settings, output, progress);
+            } else {
+                Backup backup = fromRunningCluster(config, settings, progress);
+                progress.end();
+                output.summarize(backup, List.of());
+            }
         } finally {
             progress.end();
         }
-        PrintWriter out = spec.commandLine().getOut();
-        out.println("Wrote and verified " + Text.quote(file) + ".");
-        BackupSummary.print(out, backup);
+        warnOfMissing(settings);
         return 0;
+    }
+
+    private void warnOfMissing(SortedMap<String, Bytes> settings) {
+        for (String name : Program.of(spec).settingsFiles()) {
+            if (!settings.containsKey(name)) {
+                spec.commandLine()
+                        .getErr()
+                        .println(
+                                "Warning: " + Text.quote(key.path()) + " has no " + name
+                                        + ", so the backup lacks it, and a restore from its fingerprint would use defaults. If the replicas have that file, copy it here");
+            }
+        }
     }
 
     private SortedMap<String, Bytes> settings() throws IOException {
@@ -86,7 +123,7 @@ public final class BackupCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         try (BftClient bft = key.connect(config)) {
             try {
-                return bft.backUp(file, settings, listener(progress));
+                return take(bft, settings, listener(progress));
             } catch (InvocationException e) {
                 throw CliException.failure(
                         "no backup was written: " + explain(e, bft.cluster(), key.client(config)), e);
@@ -98,6 +135,16 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw CliException.failure(
                     "no backup was written to " + Text.quote(file) + ": " + PrivateFiles.explain(e), e);
+        }
+    }
+
+    private Backup take(BftClient bft, SortedMap<String, Bytes> settings, BackupListener listener)
+            throws IOException, InterruptedException {
+        if (!output.isStream()) {
+            return bft.backUp(file, settings, listener);
+        }
+        try (OutputStream stream = output.openStream()) {
+            return bft.backUp(stream, settings, listener);
         }
     }
 
@@ -113,7 +160,7 @@ public final class BackupCommand implements Callable<Integer> {
                     + " clients backup " + folder + " " + number;
         }
         return failure.reason() == InvocationException.Reason.TIMEOUT
-                ? "too few replicas answer; check with: " + program + " status " + folder
+                ? failure.getMessage() + ". If too few replicas answer, check with: " + program + " status " + folder
                         + ". If they have been stopped, add --stores"
                 : failure.getMessage();
     }
@@ -128,13 +175,17 @@ public final class BackupCommand implements Callable<Integer> {
 
             @Override
             public void onRetry(String reason) {
-                progress.end();
-                spec.commandLine().getErr().println("starting over: " + reason);
+                progress.say("starting over: " + reason);
+            }
+
+            @Override
+            public boolean keepsWaiting(Duration waited) {
+                return waited.toSeconds() < waitSeconds;
             }
 
             @Override
             public void onVerifying() {
-                progress.say("verifying the file");
+                progress.say("verifying the backup");
             }
         };
     }

@@ -1,5 +1,6 @@
 package dev.quorate.operator.backup;
 
+import dev.quorate.core.Card;
 import dev.quorate.core.ChangedResults;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -28,6 +29,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -43,7 +45,7 @@ import picocli.CommandLine.TypeConversionException;
         description = {
             "End a halt, a hang or a split: execute the log again, with this program's service and without the refused calls.",
             "Stop all replicas, and exchange the files of 'backup --stores' first. This command lists the results that change, and signs the decision with the administrators' keys in DIR.",
-            "Once FILE has enough signatures, it carries out the decision for the replicas in DIR. Then start them."
+            "Once FILE has enough signatures, it carries out the decision for the replicas in DIR. Then start them. While signatures are missing, the exit code is 1."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private static final long SLOW_CALL_SECONDS = 5;
@@ -115,8 +117,13 @@ public final class RecoverCommand implements Callable<Integer> {
         RecoverCommand command = new RecoverCommand();
         command.spec = spec;
         command.path = folder;
-        Inbox inbox = Inbox.of(files);
         ClusterConfig inForce = Program.of(spec).config(folder);
+        try (Pipes pipes = new Pipes(folder)) {
+            command.carryOut(Inbox.of(pipes.asFiles(files)), inForce);
+        }
+    }
+
+    private void carryOut(Inbox inbox, ClusterConfig inForce) throws IOException {
         Decision given = inbox.decision().orElseThrow(() -> CliException.mistake("name the signed decisions, too"));
         if (!given.end().isAfter(inForce.epoch().begin())) {
             // A supervisor repeats the command, also after further epochs have ended.
@@ -129,9 +136,9 @@ public final class RecoverCommand implements Callable<Integer> {
             throw CliException.mistake(
                     signatures(given, inForce) + ": name the files of the other administrators, too");
         }
-        try (Recovery recovery = command.open(inbox)) {
-            command.execute(recovery, inbox, inForce);
-            recovery.carryOut(given);
+        try (Recovery recovery = open(inbox)) {
+            execute(recovery, inbox, inForce);
+            warnOfOthers(recovery.carryOut(given), inForce);
         }
     }
 
@@ -164,26 +171,42 @@ public final class RecoverCommand implements Callable<Integer> {
             throw CliException.mistake("positions are never negative");
         }
         ClusterConfig inForce = Program.of(spec).config(path);
-        Inbox inbox = Inbox.of(files);
+        try (Pipes pipes = new Pipes(path)) {
+            recover(Inbox.of(pipes.asFiles(files)), inForce);
+        }
+        return 0;
+    }
+
+    private void recover(Inbox inbox, ClusterConfig inForce) throws IOException {
         inbox.decision().ifPresent(given -> given.next(inForce));
         try (Recovery recovery = open(inbox)) {
             Decision decision = execute(recovery, inbox, inForce);
             if (dryRun) {
-                return 0;
+                return;
             }
             if (!isComplete(decision, inForce)) {
                 decision = sign(decision, inForce, recovery.changes());
             }
-            if (isComplete(decision, inForce)) {
-                explain(recovery.carryOut(decision));
-            } else {
-                spec.commandLine()
-                        .getOut()
-                        .printf(
-                                "No store has been changed yet: %s. Run this command again with the other administrators' files.%n",
-                                signatures(decision, inForce));
+            if (!isComplete(decision, inForce)) {
+                throw CliException.failure("no store has been changed yet: " + signatures(decision, inForce)
+                        + ". Run this command again with the other administrators' files");
             }
-            return 0;
+            List<Integer> bound = recovery.carryOut(decision);
+            warnOfOthers(bound, inForce);
+            explain(bound);
+        }
+    }
+
+    /** Names the folder's replicas that are not among {@code bound}. */
+    private void warnOfOthers(List<Integer> bound, ClusterConfig inForce) throws IOException {
+        for (int number : new ClusterFolder(path).numbersOfKeys(Card.Role.REPLICA)) {
+            if (inForce.replicaNumbered(number).isPresent() && !bound.contains(number)) {
+                spec.commandLine()
+                        .getErr()
+                        .println(
+                                "Warning: the decision was not carried out for replica " + number
+                                        + ", because its store is missing or has lost votes. A quorum of other replicas has to carry it out. This one then rejoins");
+            }
         }
     }
 
@@ -262,6 +285,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private Decision sign(Decision decision, ClusterConfig inForce, ChangedResults changes) throws IOException {
+        requireTyped(decision.terms());
         if (!consent.accepted().containsAll(changes.positions())) {
             throw ChangesOption.missing(changes);
         }
@@ -275,6 +299,20 @@ public final class RecoverCommand implements Callable<Integer> {
         DurableWrite.FOLDER_FILE.replace(file, signed.signed().encode().toArray());
         spec.commandLine().getOut().println("Wrote " + Text.quote(file) + ". Send it to all parties.");
         return signed;
+    }
+
+    /** A decision may lie among the backups unnoticed, so nobody signs refusals or revocations that they have not typed. */
+    private void requireTyped(Decision.Terms terms) {
+        if (refusals.isEmpty()
+                && revoked.isEmpty()
+                && !(terms.refusals().isEmpty() && terms.revoked().isEmpty())) {
+            String options =
+                    terms.refusals().stream().map(calls -> " --refuse " + calls).collect(Collectors.joining())
+                            + (terms.revoked().isEmpty() ? "" : " --revoke " + terms.revoked());
+            throw CliException.failure(
+                    "nothing has been signed: the decision in the files refuses calls or revokes clients. If you agree, add"
+                            + options);
+        }
     }
 
     private static boolean isComplete(Decision decision, ClusterConfig inForce) {

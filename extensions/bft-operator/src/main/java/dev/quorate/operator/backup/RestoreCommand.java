@@ -3,13 +3,14 @@ package dev.quorate.operator.backup;
 import dev.quorate.core.Card;
 import dev.quorate.core.ChangedResultsException;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Founding;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.backup.BackupStream;
+import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
@@ -18,12 +19,12 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
+import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.operator.found.InitCommand;
-import dev.quorate.operator.usig.Enrolments;
 import dev.quorate.operator.usig.UsigClaim;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,7 +65,11 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "The new cluster's folder: that of your new card, or a new one.")
     private Path path;
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "FILE", description = "The backups. They are merged.")
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "The backups, which are merged; - is standard input.")
     private List<Path> files;
 
     @Option(
@@ -121,12 +126,17 @@ public final class RestoreCommand implements Callable<Integer> {
         for (Path card : cards) {
             loaded.add(Card.load(card));
         }
+        if (old.isPresent()) {
+            old.get().config(); // Throws before a wrong folder becomes the model of a new one.
+            PrivateFiles.createFolderLike(path, from);
+        } else if (!Files.isDirectory(path)) {
+            throw CliException.mistake(
+                    "there is no folder " + path + ": name the folder in which you have made your card");
+        }
         Progress progress = new Progress(spec);
-        try {
-            Restore restore = fingerprint == null
-                    ? Restore.of(files, old.orElseThrow(), progress.throttled())
-                    : Restore.of(files, fingerprint, progress.throttled());
-            Optional.ofNullable(upTo).map(SequenceNumber::new).ifPresent(restore::upTo);
+        try (Pipes pipes = new Pipes(path)) {
+            Restore restore = read(pipes, old, progress);
+
             restore.acceptChanges(consent.accepted());
             successors.forEach((id, name) -> restore.replaceClient(new ClientId(id), clientKey(loaded, name)));
             if (loaded.isEmpty()) {
@@ -142,7 +152,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     ? restore.withKeysOf(old.orElseThrow(), path, service())
                     : restore.withCards(founding(loaded), path, old, service());
             progress.end();
-            explain(outcome, restore.oldConfig(), loaded);
+            new RestoreReport(spec, path, old, loaded).print(restore, outcome, upTo != null, consent.accepted());
             InitCommand.warnIfNoFaultIsTolerated(spec, outcome.config());
             return 0;
         } catch (ChangedResultsException e) {
@@ -152,6 +162,51 @@ public final class RestoreCommand implements Callable<Integer> {
         } finally {
             progress.end();
         }
+    }
+
+    private Restore read(Pipes pipes, Optional<ClusterFolder> old, Progress progress) throws IOException {
+        List<Path> backups = new ArrayList<>(pipes.asFiles(files));
+        Restore restore = merge(backups, old, progress);
+        if (upTo != null && upTo < restore.checkpoint().value() && old.isPresent()) {
+            Optional<Path> earlier = earlierState(old.get(), pipes, progress);
+            if (earlier.isPresent()) {
+                backups.add(earlier.get());
+                return merge(backups, old, progress);
+            }
+        }
+        return restore;
+    }
+
+    private Restore merge(List<Path> backups, Optional<ClusterFolder> old, Progress progress) throws IOException {
+        Restore restore = fingerprint == null
+                ? Restore.of(backups, old.orElseThrow(), progress.throttled())
+                : Restore.of(backups, fingerprint, progress.throttled());
+        return upTo == null ? restore : restore.upTo(new SequenceNumber(upTo));
+    }
+
+    /** Reads the old folder's stores as {@code backup --stores --up-to} does; empty if it has none. */
+    private Optional<Path> earlierState(ClusterFolder old, Pipes pipes, Progress progress) throws IOException {
+        List<Integer> stores = StoppedStores.present(old);
+        if (stores.isEmpty()) {
+            return Optional.empty();
+        }
+        progress.end();
+        spec.commandLine()
+                .getOut()
+                .println("The backups begin after position " + upTo + ", so the stores in " + Text.quote(from)
+                        + " are read for an earlier state.");
+        Path file = pipes.newFile("earlier-state");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            StoreBackup.write(
+                    old,
+                    stores,
+                    List.of(),
+                    Fingerprint.settings(from),
+                    Optional.of(new SequenceNumber(upTo)),
+                    new BackupStream(out),
+                    progress.throttled());
+        }
+        return Optional.of(file);
     }
 
     private void requireOptions() throws IOException {
@@ -197,59 +252,18 @@ public final class RestoreCommand implements Callable<Integer> {
 
     /** The old folder's settings come first, because a client's backup may have none. */
     private void copySettings(Restore restore) throws IOException {
-        Files.createDirectories(path);
-        SortedMap<String, Bytes> settings = from == null ? new TreeMap<>() : Fingerprint.settings(from);
+        SortedMap<String, Bytes> settings = new TreeMap<>(restore.serviceFiles());
+        if (from != null) {
+            settings.putAll(Fingerprint.settings(from));
+        }
         SortedMap<String, Bytes> present = Fingerprint.settings(path);
-        for (Map.Entry<String, Bytes> file : (settings.isEmpty() ? restore.serviceFiles() : settings).entrySet()) {
+        for (Map.Entry<String, Bytes> file : settings.entrySet()) {
             Path target = path.resolve(file.getKey());
             if (!present.getOrDefault(file.getKey(), file.getValue()).equals(file.getValue())) {
                 throw CliException.mistake(target + " differs from the old cluster's file: delete it");
             } else if (file.getKey().toLowerCase(Locale.ROOT).endsWith(SETTINGS) && !PrivateFiles.exists(target)) {
                 DurableWrite.FOLDER_FILE.replace(target, file.getValue().toArray());
             }
-        }
-    }
-
-    private void explain(Restore.Outcome outcome, ClusterConfig old, List<Card> loaded) throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
-        ClusterConfig config = outcome.config();
-        out.printf(
-                "Restored the data up to position %d into %s.%n",
-                outcome.position().value(), path);
-        if (!consent.accepted().isEmpty()) {
-            out.printf("You have accepted other results at the positions %s.%n", consent.accepted());
-        }
-        if (upTo == null) {
-            out.printf(
-                    "It has every acknowledged write if the cluster last had %d replicas, and the backups were read from %d"
-                            + " intact stores of these.%n",
-                    old.n(), StoppedStores.storesNeeded(old));
-        } else {
-            out.printf("Later writes were given up, although they may have been acknowledged.%n");
-        }
-        out.printf(
-                "The new cluster has %d %s replicas, and begins with %s after position %d.%n",
-                config.n(),
-                config.protocol().configName(),
-                config.epoch(),
-                config.epoch().begin().value());
-        out.printf("Clients keep their keys and ids, and need the new cluster.yaml.%n");
-        for (Card card : loaded) {
-            card.key(Card.Role.CLIENT)
-                    .flatMap(config::clientWithKey)
-                    .ifPresent(id -> out.printf("  %s is client %d%n", card.name(), id.value()));
-        }
-        new Enrolments(path).report(spec, config);
-        Fingerprint agreed = Fingerprint.of(config, path);
-        out.printf("Fingerprint: %s%n", agreed);
-        out.printf("Make sure that the old cluster never runs again. Then start:%n");
-        String check = loaded.isEmpty() ? "" : " --fingerprint THE-ONE-THAT-THE-OTHER-PARTIES-GOT";
-        for (int number : outcome.replicas()) {
-            out.println("  "
-                    + Program.of(spec)
-                            .startCommand(path, number)
-                            .map(command -> command + check)
-                            .orElse("replica " + number));
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,7 +32,10 @@ public final class SeedCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "ID", description = "The number that the replica has, or will get.")
     private int id;
 
-    @Parameters(index = "2", paramLabel = "FILE", description = "A backup of the same cluster.")
+    @Parameters(
+            index = "2",
+            paramLabel = "FILE",
+            description = "A backup of the same cluster, or - for standard input.")
     private Path file;
 
     @Override
@@ -43,8 +47,8 @@ public final class SeedCommand implements Callable<Integer> {
         ClusterFolder folder = new ClusterFolder(path);
         Progress progress = new Progress(spec);
         SequenceNumber at;
-        try {
-            at = Restore.seed(folder, id, file, progress.throttled());
+        try (Pipes pipes = new Pipes(path)) {
+            at = Restore.seed(folder, id, pipes.asFiles(List.of(file)).get(0), progress.throttled());
         } finally {
             progress.end();
         }

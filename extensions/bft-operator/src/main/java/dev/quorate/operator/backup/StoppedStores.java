@@ -4,19 +4,22 @@ import dev.quorate.core.Backup;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.backup.BackupFile;
+import dev.quorate.core.backup.BackupStream;
+import dev.quorate.core.backup.BackupTarget;
 import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Progress;
-import dev.quorate.operator.cli.Text;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** {@code backup --stores}: a backup from the stores of stopped replicas. */
@@ -38,43 +41,64 @@ final class StoppedStores {
             names = "--with",
             paramLabel = "OTHER",
             description =
-                    "With --stores: a backup of another store. Its certificates may prove a newer state in yours.")
+                    "With --stores: a backup of another store. It may prove a newer state in yours, or replace damaged parts.")
     private List<Path> others = List.of();
 
+    @Option(
+            names = "--up-to",
+            paramLabel = "POSITION",
+            description = "With --stores: begin with a state early enough for 'restore --up-to POSITION'.")
+    private Long upTo;
+
     boolean isWanted() {
-        if (!isWanted && !(replicas.isEmpty() && others.isEmpty())) {
-            throw CliException.mistake("--replicas and --with need --stores");
+        if (!isWanted && !(replicas.isEmpty() && others.isEmpty() && upTo == null)) {
+            throw CliException.mistake("--replicas, --with and --up-to need --stores");
+        } else if (upTo != null && upTo < 0) {
+            throw CliException.mistake("positions are never negative");
         }
         return isWanted;
     }
 
-    /** Writes the file, says what it holds, and returns the exit code. */
-    int backUp(CommandSpec spec, ClusterFolder folder, SortedMap<String, Bytes> settings, Path file)
+    /** Writes the backup, and says what it holds. Throws a failure afterwards if it lacks something that the stores know of. */
+    void backUp(ClusterFolder folder, SortedMap<String, Bytes> settings, BackupOutput output, Progress progress)
             throws IOException {
-        Progress progress = new Progress(spec);
+        List<Integer> numbers = replicas.isEmpty() ? present(folder) : replicas;
+        if (numbers.isEmpty()) {
+            throw CliException.mistake("there is no store in " + folder.path() + ": run this in a replica's folder");
+        }
         StoreBackup.Outcome outcome;
-        try {
-            outcome = StoreBackup.write(folder, replicas(folder), others, settings, file, progress.throttled());
-        } finally {
-            progress.end();
+        try (Pipes pipes = new Pipes(folder.path());
+                OutputStream stream = output.isStream() ? output.openStream() : null;
+                BackupTarget target = stream == null ? new BackupFile(output.file()) : new BackupStream(stream)) {
+            outcome = StoreBackup.write(
+                    folder,
+                    numbers,
+                    pipes.asFiles(others),
+                    settings,
+                    Optional.ofNullable(upTo).map(SequenceNumber::new),
+                    target,
+                    progress.throttled());
         }
+        progress.end();
         Backup backup = outcome.backup();
-        PrintWriter out = spec.commandLine().getOut();
-        out.println("Wrote and verified " + Text.quote(file) + ".");
-        BackupSummary.print(out, backup);
-        out.printf(
-                "Only %d intact stores together are sure to have every acknowledged write. This file has %d.%n",
-                storesNeeded(backup.config()), outcome.intact());
-        for (Path store : outcome.incomplete()) {
-            out.printf("%s has lost records, and does not count. What it still has was used.%n", store);
-        }
+        List<String> notes = new ArrayList<>();
+        notes.add("Only " + storesNeeded(backup.config())
+                + " intact stores together are sure to have every acknowledged write. This file has " + outcome.intact()
+                + ".");
+        outcome.incomplete()
+                .forEach(store ->
+                        notes.add(store + " has lost records, and does not count. What it still has was used."));
+        output.summarize(backup, notes);
+
+        List<String> lacks = new ArrayList<>(outcome.missing());
         if (outcome.stable().isAfter(backup.position())) {
-            throw CliException.failure(
-                    "the file ends at position " + backup.position().value() + ", but the cluster reached "
-                            + outcome.stable().value()
-                            + ". Keep it, and restore it together with the backups of the other stores");
+            lacks.add(0, "the cluster reached " + outcome.stable().value());
         }
-        return 0;
+        if (!lacks.isEmpty()) {
+            throw CliException.failure(
+                    "the file ends at position " + backup.position().value() + ", but " + String.join(", and ", lacks)
+                            + ". Keep it, and restore it together with the backups of the other stores, or make it again with those after --with");
+        }
     }
 
     /** That many replicas include one of every quorum. */
@@ -82,10 +106,8 @@ final class StoppedStores {
         return config.n() - config.protocol().quorum(config.n()) + 1;
     }
 
-    private List<Integer> replicas(ClusterFolder folder) throws IOException {
-        if (!replicas.isEmpty()) {
-            return replicas;
-        }
+    /** The numbers of the replicas that have a store in the folder. */
+    static List<Integer> present(ClusterFolder folder) throws IOException {
         List<Integer> found = new ArrayList<>();
         for (ReplicaInfo replica : folder.config().replicas()) {
             if (!new DirectoryDisk(folder.storeDirectory(replica.number()))
@@ -93,9 +115,6 @@ final class StoppedStores {
                     .isEmpty()) {
                 found.add(replica.number());
             }
-        }
-        if (found.isEmpty()) {
-            throw CliException.mistake("there is no store in " + folder.path() + ": run this in a replica's folder");
         }
         return found;
     }

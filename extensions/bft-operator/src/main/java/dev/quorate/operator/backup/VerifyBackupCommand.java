@@ -11,6 +11,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup, or - for standard input.")
     private Path file;
 
     @Option(
@@ -64,12 +65,12 @@ public final class VerifyBackupCommand implements Callable<Integer> {
         } else if (Files.isDirectory(file)) {
             throw CliException.mistake(
                     Text.quote(file) + " is a folder: name the backup, and the folder with --cluster");
-        } else if (Files.notExists(file)) {
+        } else if (!Pipes.isStandard(file) && Files.notExists(file)) {
             throw CliException.mistake("there is no backup " + Text.quote(file));
         }
         Backup backup;
-        try {
-            backup = BackupReader.verify(file, trust());
+        try (InputStream in = Pipes.open(file)) {
+            backup = BackupReader.verify(in, trust());
         } catch (InvalidBackupException e) {
             throw CliException.mistake(Text.quote(file) + ": " + e.getMessage(), e);
         }

@@ -115,7 +115,7 @@ final class Newcomer {
     /** A seeded store waits for the new replica. */
     private static boolean hasUsedStore(ClusterFolder folder, int number) throws IOException {
         Path store = folder.storeDirectory(number);
-        return Files.exists(store) && !Seeding.isSeeded(store);
+        return !Seeding.isEmpty(store) && !Seeding.isSeeded(store);
     }
 
     /** Makes what was not made elsewhere, and returns the replica's key. */

@@ -7,6 +7,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -41,6 +42,11 @@ public interface Program {
     /** The service in its initial state, with the settings in a cluster's folder; empty if the program has none. */
     default Optional<ReplicatedService> service(Path folder) throws IOException {
         return Optional.empty();
+    }
+
+    /** The names of the settings that the program's service reads from a cluster's folder. */
+    default List<String> settingsFiles() {
+        return List.of();
     }
 
     /** Whether standard error is a terminal, which Java cannot tell. */

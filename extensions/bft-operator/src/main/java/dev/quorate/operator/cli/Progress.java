@@ -12,10 +12,21 @@ public final class Progress {
 
     private final PrintWriter err;
     private final boolean isOnTerminal;
+    private final boolean isSilent;
     private boolean lineIsOpen;
 
     /** Tells it on standard error. */
     public Progress(CommandSpec command) {
+        this(command, false);
+    }
+
+    /** For a command that cron runs, which mails all output: tells nothing unless standard error is a terminal. */
+    public static Progress onTerminalOnly(CommandSpec command) {
+        return new Progress(command, !Program.of(command).isOnTerminal());
+    }
+
+    private Progress(CommandSpec command, boolean isSilent) {
+        this.isSilent = isSilent;
         this.err = command.commandLine().getErr();
         this.isOnTerminal = Program.of(command).isOnTerminal();
     }
@@ -25,7 +36,7 @@ public final class Progress {
             String line = text.length() > WIDTH ? text.substring(0, WIDTH) : text;
             err.print("\r" + line + " ".repeat(WIDTH - line.length()));
             lineIsOpen = true;
-        } else {
+        } else if (!isSilent) {
             err.println(text);
         }
         err.flush();

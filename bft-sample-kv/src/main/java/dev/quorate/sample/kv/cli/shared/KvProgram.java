@@ -7,6 +7,7 @@ import dev.quorate.operator.cli.Text;
 import dev.quorate.sample.kv.KvLimits;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** What operators' commands have to know of {@code kv}. */
@@ -39,6 +40,11 @@ public class KvProgram implements Program {
     @Override
     public Optional<ReplicatedService> service(Path folder) throws IOException {
         return Optional.of(new KvFolder(folder).store());
+    }
+
+    @Override
+    public List<String> settingsFiles() {
+        return List.of(KvFolder.STORE_FILE);
     }
 
     /** The script {@code kv} can tell. */

@@ -1,0 +1,92 @@
+package dev.quorate.operator.backup;
+
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
+import java.io.Closeable;
+import java.io.FileInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Backups that come from pipes. A restore reads each backup twice, so this copies them, and deletes the copies when it is closed. */
+final class Pipes implements Closeable {
+    private static final int FILE_TYPE = 0xf000;
+    private static final int FIFO = 0x1000;
+
+    private final Path folder;
+    private final List<Path> copies = new ArrayList<>();
+
+    /** @param folder gets the copies. It holds the same data anyway, whereas the system's temporary folder must not */
+    Pipes(Path folder) {
+        this.folder = folder;
+    }
+
+    /** Whether a file's name stands for standard input or output. */
+    static boolean isStandard(Path file) {
+        return file.toString().equals("-");
+    }
+
+    static boolean isPipe(Path file) throws IOException {
+        return Files.exists(file)
+                && file.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && ((Integer) Files.getAttribute(file, "unix:mode") & FILE_TYPE) == FIFO;
+    }
+
+    /** Opens a file, a pipe or standard input. The streams of {@link Files} try to seek, which a pipe refuses. */
+    static InputStream open(Path file) throws IOException {
+        if (isStandard(file)) {
+            return new FilterInputStream(System.in) {
+                @Override
+                public void close() {
+                    // It belongs to the process.
+                }
+            };
+        }
+        return isPipe(file) ? new FileInputStream(file.toFile()) : Files.newInputStream(file);
+    }
+
+    /** The same list with a copy in the place of each pipe. */
+    List<Path> asFiles(List<Path> given) throws IOException {
+        if (given.stream().filter(Pipes::isStandard).count() > 1) {
+            throw CliException.mistake("standard input holds one backup: name - only once");
+        }
+        List<Path> files = new ArrayList<>();
+        for (Path file : given) {
+            files.add(isStandard(file) || isPipe(file) ? copy(file) : file);
+        }
+        return files;
+    }
+
+    private Path copy(Path pipe) throws IOException {
+        Path copy = newFile(isStandard(pipe) ? "standard-input" : "pipe-" + pipe.getFileName());
+        try (InputStream in = open(pipe);
+                OutputStream out = Files.newOutputStream(copy)) {
+            if (in.transferTo(out) == 0) {
+                throw CliException.mistake(
+                        "nothing came through the pipe " + Text.quote(pipe) + ": check the command that feeds it");
+            }
+        }
+        return copy;
+    }
+
+    /** An empty file that only its owner may read, and that is deleted with the copies. */
+    Path newFile(String name) throws IOException {
+        Path file = Files.createTempFile(folder, name + ".", ".partial", PrivateFiles.ownerOnly(folder, "rw-------"));
+        file.toFile().deleteOnExit();
+        copies.add(file);
+        return file;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Path copy : copies) {
+            Files.deleteIfExists(copy);
+        }
+    }
+}
