@@ -102,7 +102,7 @@ public final class BackupCommand implements Callable<Integer> {
                 spec.commandLine()
                         .getErr()
                         .println(
-                                "Warning: " + Text.quote(key.path()) + " has no " + name
+                                spec.root().name() + ": warning: " + Text.quote(key.path()) + " has no " + name
                                         + ", so the backup lacks it, and a restore from its fingerprint would use defaults. If the replicas have that file, copy it here");
             }
         }

@@ -204,7 +204,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 spec.commandLine()
                         .getErr()
                         .println(
-                                "Warning: the decision was not carried out for replica " + number
+                                spec.root().name() + ": warning: the decision was not carried out for replica " + number
                                         + ", because its store is missing or has lost votes. A quorum of other replicas has to carry it out. This one then rejoins");
             }
         }

@@ -128,6 +128,6 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
     }
 
     private void warn(String line) {
-        spec.commandLine().getErr().println("Warning: " + line);
+        spec.commandLine().getErr().println(spec.root().name() + ": warning: " + line);
     }
 }

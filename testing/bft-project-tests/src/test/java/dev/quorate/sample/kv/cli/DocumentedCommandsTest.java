@@ -70,6 +70,7 @@ class DocumentedCommandsTest {
         try {
             parser.parseArgs(arguments
                     .replaceAll("\\bN\\b", "0")
+                    .replaceAll(" \\| .*", "")
                     .replace("PUBLIC", "00")
                     .replace("IDENTITY", "00")
                     .replace("FINGERPRINT", "0".repeat(40))
