@@ -100,8 +100,9 @@ public final class Migration {
         }
         long writtenLimit = in.readLong();
         if (writtenLimit != maxStoreBytes) {
-            throw new IOException("the state is of a store of " + writtenLimit + " bytes, but this replica's holds "
-                    + maxStoreBytes + ": give all replicas the same size");
+            throw new IOException(
+                    "the state is of a store of " + writtenLimit + " bytes, but this replica's holds " + maxStoreBytes
+                            + ": give all replicas the same size as at first, and change the quota with 'kv limits set DIR quotaMib=N'");
         }
         if (format == FORMAT_DONE) {
             old = null;
