@@ -13,8 +13,11 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.monitor.Dashboard.Action;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -33,7 +36,7 @@ final class ClusterView {
     private final BftClient client;
     private final List<Action> actions;
     private final Function<ReplicaId, List<String>> conditions;
-    private final Latency latency;
+
     private final long startNanos = System.nanoTime();
 
     // Guarded by this.
@@ -47,7 +50,7 @@ final class ClusterView {
         this.client = client;
         this.actions = actions;
         this.conditions = conditions;
-        this.latency = new Latency(client);
+
         this.cluster = client.cluster();
         this.epochBefore = cluster.epoch().number();
     }
@@ -55,18 +58,33 @@ final class ClusterView {
     /** Waits briefly for the replicas' answers. */
     String json() throws InterruptedException {
         follow(client.cluster());
+        long askedNanos = System.nanoTime();
+        Queue<Long> roundTrips = new ConcurrentLinkedQueue<>();
         CompletableFuture<?>[] answers = client.inspect().entrySet().stream()
-                .map(asked -> asked.getValue().thenAccept(status -> keep(asked.getKey(), status)))
+                .map(asked -> asked.getValue().thenAccept(status -> {
+                    roundTrips.add(System.nanoTime() - askedNanos);
+                    keep(asked.getKey(), status);
+                }))
                 .toArray(CompletableFuture<?>[]::new);
         try {
             CompletableFuture.allOf(answers).get(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             // Those that have answered count.
         }
-        Json sample = latency.look()
-                .map(last -> new Json().with("micros", last.micros()).with("answered", last.isAnswered()))
-                .orElse(null);
-        return describe().with("latency", sample).toString();
+        return describe().with("latency", latency(roundTrips)).toString();
+    }
+
+    /** How long a quorum took to answer. An ordered request would tell more, but looking must not cost a write or wear out a USIG. */
+    private synchronized Json latency(Queue<Long> roundTrips) {
+        Optional<Long> nanos = roundTrips.stream()
+                .sorted()
+                .skip(cluster.protocol().quorum(cluster.n()) - 1L)
+                .findFirst();
+        return new Json()
+                .with(
+                        "micros",
+                        nanos.map(TimeUnit.NANOSECONDS::toMicros).orElse(TimeUnit.MILLISECONDS.toMicros(ANSWER_MILLIS)))
+                .with("answered", nanos.isPresent());
     }
 
     private synchronized void follow(ClusterConfig next) {

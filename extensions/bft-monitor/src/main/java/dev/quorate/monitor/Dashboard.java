@@ -18,11 +18,10 @@ import java.util.function.Predicate;
 
 /**
  * A web page that shows a whole cluster live, whatever its service is: its {@linkplain dev.quorate.core.ClusterHealth health}, who
- * leads, who is behind and when it will have caught up, who suspects whom, how many batches are executed, how long a request
- * takes, and what changed with the last epoch.
+ * leads, who is behind and when it will have caught up, who suspects whom, how many batches are executed, how fast the replicas
+ * answer, and what changed with the last epoch.
  *
- * <p>It needs nothing but a client, and changes nothing. To measure the latency, this client has one request a second ordered
- * while somebody looks at the page. The service does not see it.
+ * <p>It needs nothing but a client, and has nothing ordered.
  *
  * <pre>{@code
  * Dashboard.start(new InetSocketAddress("127.0.0.1", 8080), client);

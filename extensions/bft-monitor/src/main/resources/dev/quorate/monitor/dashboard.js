@@ -195,8 +195,8 @@ function showRate(cluster, now) {
 function showLatency(latency, now) {
   if (!latency) return;
   const millis = latency.micros / 1000, all = draw($('latencies'), latencies, now, millis).sort((a, b) => a - b);
-  write($('latencies').lastElementChild, `${latency.answered ? 'A request took' : 'A request has had no answer for'} ${time(millis)};`
-    + ` the median is ${time(all[all.length >> 1])}. This page sends one request a second, which changes nothing.`);
+  write($('latencies').lastElementChild, `${latency.answered ? 'A quorum answered in' : 'No quorum answered within'} ${time(millis)};`
+    + ` the median is ${time(all[all.length >> 1])}. A request takes longer, because it is also ordered.`);
 }
 
 // --- each second

@@ -73,7 +73,7 @@ class DashboardPageTest {
         assertThat(browser.text(row(1))).doesNotContain("primary");
         assertThat(browser.text("#maps"))
                 .contains("500", "1.5 GiB", "1.0 MiB, the whole map 2 times", "found once, repaired; 2.0 KiB salvaged");
-        awaitText("#latencies", "(?s)milliseconds.*seconds ago.*A request took \\d+");
+        awaitText("#latencies", "(?s)milliseconds.*seconds ago.*A quorum answered in \\d+");
 
         cluster.set(3, ReplicaHealth.CATCHING_UP);
         awaitText(row(3), "catching up\\s+[\\d,]+ batches behind, \\d+% done, about \\d+ (s|min) left");

@@ -208,15 +208,19 @@ class MonitorTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    void theDashboardMeasuresLatencyWithoutTheService(Protocol protocol) throws Exception {
+    void theDashboardMeasuresRoundTripsAndOrdersNothing(Protocol protocol) throws Exception {
         create(protocol, 1);
         Echo service = new Echo();
         try (Replica replica = cluster.start(0, service);
                 BftClient client = cluster.connect(0);
                 Dashboard dashboard = Dashboard.start(ANY, client)) {
             assertThat(awaitJson(dashboard, "\"answered\":true")).containsPattern("\"latency\":\\{\"micros\":[1-9]");
-            assertThat(replica.status().executed().value()).isPositive();
-            assertThat(service.executed).hasValue(0);
+            get(dashboard.address(), "/cluster.json");
+            client.invoke(new byte[] {1}).get();
+            assertThat(service.executed).hasValue(1);
+            assertThat(replica.status().ordered().value())
+                    .as("the only batch is that of this request")
+                    .isEqualTo(1);
         }
     }
 

@@ -20,9 +20,8 @@ import picocli.CommandLine.Spec;
         name = "dash",
         description = {
             "Show the cluster live on a web page, until Ctrl-C: its health, who leads, who is behind, who suspects whom, throughput,"
-                    + " latency, and what a new epoch changed.",
-            "Works with every service. While the page is open, one request a second is ordered to measure the latency. It"
-                    + " changes nothing.",
+                    + " round trips, and what a new epoch changed.",
+            "Works with every service. It only asks the replicas, and has nothing ordered.",
             "There is no password: whoever reaches the page sees all of it."
         })
 public final class DashCommand implements Callable<Integer> {
