@@ -245,3 +245,22 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorateDiskLow", instance="b"}', value: 1}
           - {labels: '{alertname="QuorateGarbageWaits", instance="b"}', value: 1}
+
+  - name: clients spend the budget of the TPMs
+    interval: 1m
+    input_series:
+      - {series: 'quorate_usig_budget_uis{job="quorate", instance="a"}', values: 2500x5}
+      - {series: 'quorate_usig_budget_uis{job="quorate", instance="b"}', values: 5000 2499x4}
+      - {series: 'quorate_usig_budget_uis{job="quorate", instance="c"}', values: 5000 0x4}
+      - {series: 'quorate_usig_budget_uis{job="quorate", instance="d"}', values: NaN NaN NaN NaN NaN NaN}
+      - {series: 'quorate_usig_burst_uis{job="quorate", instance="a"}', values: 5000x5}
+      - {series: 'quorate_usig_burst_uis{job="quorate", instance="b"}', values: 5000x5}
+      - {series: 'quorate_usig_burst_uis{job="quorate", instance="c"}', values: 5000x5}
+      - {series: 'quorate_usig_burst_uis{job="quorate", instance="d"}', values: NaN NaN NaN NaN NaN NaN}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance!=""})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="QuorateUsigBudgetLow", instance="b"}', value: 1}
+          - {labels: '{alertname="QuorateUsigBudgetLow", instance="c"}', value: 1}
+          - {labels: '{alertname="QuorateUsigBudgetSpent", instance="c"}', value: 1}

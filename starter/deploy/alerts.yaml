@@ -107,3 +107,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has been deleting old versions of its map for half an hour"
           description: "That is normal after a very large deletion. Otherwise its disk is too slow, and will fill up."
+
+      - alert: QuorateUsigBudgetLow
+        expr: max by (job, instance) (quorate_usig_budget_uis < quorate_usig_burst_uis / 2)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has used half of its TPM's budget of writes"
+          description: "Clients send more than the chip sustains. Find the client, raise the budget, or change to PBFT."
+
+      - alert: QuorateUsigBudgetSpent
+        expr: max by (job, instance) (quorate_usig_budget_uis) <= 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has spent its TPM's budget of writes"
+          description: "Requests wait for the refill, and time out. Stop or revoke the client, or raise the budget: signed changes still work."

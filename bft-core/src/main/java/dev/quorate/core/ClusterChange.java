@@ -173,6 +173,19 @@ public final class ClusterChange {
         return this;
     }
 
+    /**
+     * Changes one setting of the trusted counters, which stay the same. The replicas stop if their provider does not take the value, so
+     * check it against {@link dev.quorate.usig.UsigProvider#changeableSettings} and {@link dev.quorate.usig.UsigProvider#describe} first.
+     *
+     * @throws IllegalArgumentException unless the cluster goes on with MinBFT
+     */
+    public ClusterChange usigSetting(String name, String value) {
+        require(protocol == Protocol.MINBFT, "only minbft has trusted counters, and so settings for them");
+        usigSettings = new TreeMap<>(usigSettings);
+        usigSettings.put(name, value);
+        return this;
+    }
+
     // --- clients
 
     /**

@@ -17,9 +17,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +42,8 @@ public final class NewCard {
     private Optional<Address> address = Optional.empty();
     private Optional<Bytes> outsideAdministrator = Optional.empty();
     private Optional<UsigSource> usig = Optional.empty();
+
+    private List<X509Certificate> deviceCertificates = List.of();
 
     private interface UsigSource {
         Card.Usig in(Path directory) throws IOException;
@@ -93,10 +97,22 @@ public final class NewCard {
         return this;
     }
 
-    private static Card.Usig makeUsig(UsigProvider provider, UsigContext context) throws IOException {
+    /** The certificates of the trusted counter's device, if it stores none: see {@link UsigEnrolment#useCertificates}. */
+    public NewCard deviceCertificates(List<X509Certificate> certificates) {
+        deviceCertificates = List.copyOf(certificates);
+        return this;
+    }
+
+    private Card.Usig makeUsig(UsigProvider provider, UsigContext context) throws IOException {
         try {
             UsigIdentity made = provider.init(context, 0);
             Optional<UsigEnrolment> enrolment = provider.enrolment();
+            if (!deviceCertificates.isEmpty()) {
+                enrolment
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "the USIG '" + provider.name() + "' has no device, so it takes no certificate"))
+                        .useCertificates(context, deviceCertificates);
+            }
             Bytes evidence = enrolment.isPresent() ? enrolment.get().evidence(context) : Bytes.EMPTY;
             return new Card.Usig(made, context.settings(), evidence);
         } catch (IOException | RuntimeException e) {

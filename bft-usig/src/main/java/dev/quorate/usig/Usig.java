@@ -4,6 +4,7 @@ import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -84,7 +85,7 @@ public interface Usig extends AutoCloseable {
     /**
      * How long {@link #createUi} may take at any replica with this provider and these settings; zero if that is not known. A
      * replica extends its timeouts by a multiple of this time, or of the time that it measures if that is longer. So declare what
-     * a replica cannot measure on its own USIG, such as a limit of the rate. Stays the same while this is open.
+     * a replica cannot measure on its own USIG, such as a limit of the rate. Stays the same until {@link #reconfigure}.
      */
     default Duration expectedUiTime() {
         return Duration.ZERO;
@@ -97,6 +98,27 @@ public interface Usig extends AutoCloseable {
     default OptionalLong writes() {
         return OptionalLong.empty();
     }
+
+    /**
+     * What is left of the budget that limits the device's wear; empty if there is none. Any thread may call this at any time, and it
+     * does not wait.
+     */
+    default Optional<UsigBudget> budget() {
+        return Optional.empty();
+    }
+
+    /**
+     * The cluster's administrators have changed {@linkplain UsigProvider#changeableSettings settings}. No identifier is under way.
+     *
+     * @throws IllegalArgumentException if the new settings are invalid
+     */
+    default void reconfigure(UsigContext context) throws IOException {}
+
+    /**
+     * Throws if the files of this USIG were deleted or replaced while it is open. The replica then stops. It calls this every few
+     * seconds from another thread, also during {@link #createUi}.
+     */
+    default void inspect() throws IOException {}
 
     /**
      * Releases the USIG so that others can open it. Unconfirmed identifiers stay available. Further calls do nothing.

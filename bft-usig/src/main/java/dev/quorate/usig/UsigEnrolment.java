@@ -30,6 +30,16 @@ public interface UsigEnrolment {
     /** The certificates of the device that holds this USIG; empty if its maker has stored none. */
     Bytes evidence(UsigContext context) throws IOException;
 
+    /**
+     * Uses these certificates as the {@link #evidence} from now on, for a device whose maker publishes them instead of storing them in it.
+     *
+     * @param certificates that of the device first, and then any intermediates
+     * @throws IllegalArgumentException if the first is not this device's, or this kind of USIG takes no certificates
+     */
+    default void useCertificates(UsigContext context, List<X509Certificate> certificates) throws IOException {
+        throw new IllegalArgumentException("this kind of USIG takes no certificate from a file: leave it out");
+    }
+
     /** Identifies the device that the evidence names, so that two replicas with one device are noticed. Verifies nothing. */
     Digest device(Bytes evidence);
 

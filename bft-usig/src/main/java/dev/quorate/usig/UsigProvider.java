@@ -22,7 +22,7 @@ public interface UsigProvider {
      * Makes the USIG of one replica, at counter 0 of {@code epoch}, and returns its identity for the other replicas.
      *
      * @param epoch 0 for a replica of a new cluster; higher than any that the cluster has accepted for this replica, if
-     *     it lost its USIG's directory
+     *     it lost its USIG's directory: see {@link #renewOrInit}
      * @throws UsigStateException if there is one already
      */
     UsigIdentity init(UsigContext context, long epoch) throws IOException;
@@ -40,13 +40,34 @@ public interface UsigProvider {
     }
 
     /**
-     * Throws away counter and key, in whatever state they are, and begins {@code epoch} with a new key. Identifiers
-     * issued earlier stay valid until the others have accepted the new identity.
+     * Throws away the counter, in whatever state it is, and begins {@code epoch} with a new identity. Identifiers
+     * issued earlier stay valid until the others have accepted that identity.
      *
      * @param epoch higher than any that the cluster has accepted for this replica
      * @throws IllegalArgumentException if the USIG has reached {@code epoch} already
+     * @throws UsigStateException with the reason {@code NOT_INITIALISED} if there is no USIG, unless this method makes one
      */
     UsigIdentity renew(UsigContext context, long epoch) throws IOException;
+
+    /** What a replica does to rejoin: {@link #renew}, or {@link #init} if the provider finds no USIG, as after a lost disk. */
+    static UsigIdentity renewOrInit(UsigProvider provider, UsigContext context, long epoch) throws IOException {
+        try {
+            return provider.renew(context, epoch);
+        } catch (UsigStateException e) {
+            if (e.reason() != UsigStateException.Reason.NOT_INITIALISED) {
+                throw e;
+            }
+            return provider.init(context, epoch);
+        }
+    }
+
+    /**
+     * Like {@link #renewOrInit}, for an operator's command that makes a USIG for a change of the cluster. A replica never calls this.
+     * Override it if such a command may work on the directory while the USIG's process is not running.
+     */
+    default UsigIdentity renewForChange(UsigContext context, long epoch) throws IOException {
+        return renewOrInit(this, context, epoch);
+    }
 
     /**
      * Opens a USIG for the only caller that may use it.
@@ -79,6 +100,19 @@ public interface UsigProvider {
      */
     default boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
         return true;
+    }
+
+    /** The settings that administrators may change in a running cluster. An open USIG gets them through {@link Usig#reconfigure}. */
+    default List<String> changeableSettings() {
+        return List.of();
+    }
+
+    /**
+     * What a party has to know before it accepts these settings, such as how long the device lasts, as lines for people. It names the
+     * device if the directory has a USIG. The directory need not exist, and the device is not asked.
+     */
+    default List<String> describe(UsigContext context) throws IOException {
+        return List.of();
     }
 
     /**

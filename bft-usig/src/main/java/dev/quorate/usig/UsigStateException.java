@@ -1,6 +1,7 @@
 package dev.quorate.usig;
 
 import java.io.IOException;
+import java.nio.file.Path;
 
 /** A USIG cannot be opened or created in its current state. The message says what to do about it. */
 public final class UsigStateException extends IOException {
@@ -33,6 +34,14 @@ public final class UsigStateException extends IOException {
     public UsigStateException(Reason reason, String message) {
         super(message);
         this.reason = reason;
+    }
+
+    /** For {@link Usig#inspect}: a file or the directory of an open USIG is gone. */
+    public static UsigStateException vanished(Path path) {
+        return new UsigStateException(
+                Reason.NOT_INITIALISED,
+                path + " was deleted, replaced or unmounted while its USIG was open. Find out why."
+                        + " Mount it again if you can. Otherwise move the replica's store away and start the replica: it rejoins with a new USIG");
     }
 
     public Reason reason() {

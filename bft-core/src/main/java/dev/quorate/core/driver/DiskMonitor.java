@@ -7,25 +7,28 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks after a replica's store even while nothing is written: stops the replica if it is gone, and warns if room is short. Thread-safe. */
+/** Looks after a replica's store and USIG even while nothing is written: stops the replica if one is gone, and warns if room is short. Thread-safe. */
 public final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 
     private final ReplicaLifecycle lifecycle;
     private final Host host;
+    private final UsigSteps usig;
     private final AtomicBoolean isInspecting = new AtomicBoolean();
     private volatile Optional<DiskUse> use = Optional.empty();
 
     /** The least free room of which it has warned. */
     private volatile long warnedAt = Long.MAX_VALUE;
 
-    DiskMonitor(ReplicaLifecycle lifecycle, Host host) {
+    DiskMonitor(ReplicaLifecycle lifecycle, Host host, UsigSteps usig) {
+        this.usig = usig;
         this.lifecycle = lifecycle;
         this.host = host;
     }
 
     /** A host calls this every few seconds. */
     public void inspect() {
+        usig.inspect();
         if (isInspecting.compareAndSet(false, true)) {
             host.run(Job.INSPECT_STORE, () -> {
                 use = lifecycle.inspectStore();

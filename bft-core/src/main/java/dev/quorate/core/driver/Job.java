@@ -27,6 +27,8 @@ public enum Job {
     READ_MAP(Lane.MAP_READS),
     /** Checks that the store is still there, and measures it. */
     INSPECT_STORE(Lane.MAP_READS),
+    /** Checks that the USIG's files are still there. Not on its own lane, where a UI may wait for long. */
+    INSPECT_USIG(Lane.MAP_READS),
     /** Has the USIG make a UI. */
     CERTIFY(Lane.USIG);
 
@@ -54,7 +56,7 @@ public enum Job {
     /** What it means for an operator that its step has thrown {@code cause}. */
     public String failure(Throwable cause) {
         boolean isExpected = cause instanceof IOException || cause instanceof ConfigException;
-        return switch (lane) {
+        return switch (this == INSPECT_USIG ? Lane.USIG : lane) {
             case SERVICE, SNAPSHOT, MAP_READS -> "the service cannot go on";
             case USIG -> "its USIG has failed";
             case ROUNDS -> {
@@ -66,10 +68,11 @@ public enum Job {
         };
     }
 
-    /** Whether it runs on one of the service's lanes, but uses only the store or the map's engine, and none of the service's code. */
+    /** Whether it runs on one of the service's lanes, but uses only the replica's own files or the map's engine, and none of the service's code. */
     public boolean usesStore() {
         return switch (this) {
-            case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP, INSPECT_STORE -> true;
+            case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP, INSPECT_STORE, INSPECT_USIG ->
+                true;
             default -> false;
         };
     }

@@ -46,7 +46,7 @@ public final class ReplicaDriver {
         this.observer = observer;
         this.service = service;
         this.usig = new UsigSteps(lifecycle, host);
-        this.disk = new DiskMonitor(lifecycle, host);
+        this.disk = new DiskMonitor(lifecycle, host, usig);
         this.health = new HealthMonitor(
                 lifecycle.membership().config(), host::nanoTime, this::isRunning, service, usig::overdueNanos);
     }

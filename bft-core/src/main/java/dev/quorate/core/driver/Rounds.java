@@ -16,6 +16,7 @@ import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.UsigBudget;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,9 @@ public final class Rounds {
     private EffectApplier applier;
     /** Whether the protocol knows what time it is in this round. */
     private boolean clockIsRead;
+
+    /** What the protocol knows of its USIG's budget. */
+    private Optional<UsigBudget> budget = Optional.empty();
 
     private long roundNanos;
     private long lastStatusNanos;
@@ -270,8 +274,17 @@ public final class Rounds {
         if (!clockIsRead) {
             clockIsRead = true;
             give(new Event.ClockRead(host.wallClockMillis()));
+            readBudget();
         }
         give(event);
+    }
+
+    private void readBudget() {
+        Optional<UsigBudget> now = driver.lifecycle().usigMeter().budget();
+        if (!now.equals(budget)) {
+            budget = now;
+            now.map(Event.BudgetRead::new).ifPresent(this::give);
+        }
     }
 
     /** Has the protocol handle an event. Its effects wait for {@link #applyEffects}. */

@@ -5,13 +5,19 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.OwnCounter;
 import dev.quorate.usig.UniqueIdentifier;
+import dev.quorate.usig.UsigBudget;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Has the USIG make the UIs that the protocol asks for, and measures it. Thread-safe. */
 public final class UsigSteps {
+    private static final Logger LOG = LoggerFactory.getLogger(UsigSteps.class);
+
     private final ReplicaLifecycle lifecycle;
     private final Host host;
     private final TaskQueue tasks = new TaskQueue();
@@ -19,6 +25,12 @@ public final class UsigSteps {
     private volatile Duration lastUiTime = Duration.ZERO;
     /** When the UI that is under way should be there, by what the USIG declares; empty if none is under way. */
     private volatile OptionalLong dueNanos = OptionalLong.empty();
+
+    private final AtomicBoolean isInspecting = new AtomicBoolean();
+
+    // Whether these were logged since the budget was last ample.
+    private volatile boolean hasWarnedOfBudget;
+    private volatile boolean hasWarnedOfReserve;
 
     UsigSteps(ReplicaLifecycle lifecycle, Host host) {
         this.lifecycle = lifecycle;
@@ -55,6 +67,33 @@ public final class UsigSteps {
         });
     }
 
+    /** Stops the replica if the USIG's files are gone, and warns if its budget is spent. */
+    void inspect() {
+        if (isInspecting.compareAndSet(false, true)) {
+            host.run(Job.INSPECT_USIG, () -> {
+                lifecycle.inspectUsig();
+                lifecycle.usigMeter().budget().ifPresent(this::warnIfSpent);
+                return () -> isInspecting.set(false);
+            });
+        }
+    }
+
+    private void warnIfSpent(UsigBudget budget) {
+        if (budget.isSpent() && !hasWarnedOfBudget) {
+            LOG.warn(
+                    "{} has spent the budget of its USIG, so requests wait for the refill. Send fewer requests, or raise the budget with"
+                            + " 'protocol DIR minbft --usig-setting'",
+                    lifecycle.membership().self());
+        }
+        if (budget.isExhausted() && !hasWarnedOfReserve) {
+            LOG.warn(
+                    "{} has spent the reserve of its USIG, so its votes wait too. Stop any replica that keeps failing, and raise the budget",
+                    lifecycle.membership().self());
+        }
+        hasWarnedOfBudget = budget.isSpent() || (hasWarnedOfBudget && budget.isLow());
+        hasWarnedOfReserve = budget.isExhausted() || (hasWarnedOfReserve && budget.isLow());
+    }
+
     /** How long the replica has waited for its USIG in all. */
     public Duration busyTime() {
         return Duration.ofNanos(busyNanos.get());
@@ -64,9 +103,11 @@ public final class UsigSteps {
         return lastUiTime;
     }
 
-    /** For how long the UI that is under way has been overdue. */
+    /** For how long the UI that is under way has been overdue. One that waits for the budget is not: a restart would not help. */
     long overdueNanos() {
         OptionalLong due = dueNanos;
-        return due.isPresent() ? Math.max(0, host.nanoTime() - due.getAsLong()) : 0;
+        boolean waitsForBudget =
+                lifecycle.usigMeter().budget().filter(UsigBudget::isExhausted).isPresent();
+        return due.isPresent() && !waitsForBudget ? Math.max(0, host.nanoTime() - due.getAsLong()) : 0;
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.Drafts;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
@@ -19,6 +20,7 @@ import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +34,7 @@ import java.util.function.Function;
  * A replica's own USIG, for as long as the replica runs. It is open while the protocol is MinBFT and the replica has not lost its
  * store.
  *
- * <p>For one thread, except {@link #certify}. While that runs, the protocol stays in its epoch, and nothing else here calls a USIG
+ * <p>For one thread, except {@link #inspect} and {@link #certify}. While that runs, the protocol stays in its epoch, and nothing else here calls a USIG
  * that may block.
  */
 final class OwnUsig implements AutoCloseable {
@@ -58,6 +60,10 @@ final class OwnUsig implements AutoCloseable {
     private long generation;
     private boolean mayBlock;
     private boolean isInLog;
+    // Guarded by this: the open USIG or null, and its directory if it had one when it was opened.
+    private Usig inspected;
+    private Optional<Path> inspectedDirectory = Optional.empty();
+
     private final UsigMeter meter = new UsigMeter();
 
     OwnUsig(Platform platform, Optional<Path> directory, DurableState store) {
@@ -79,6 +85,7 @@ final class OwnUsig implements AutoCloseable {
      * @throws ConfigException if there is no such provider, or it does not take the settings
      */
     KnownUsigs configure(UsigConfig usigs, Function<ReplicaId, List<UsigIdentity>> earlier) throws IOException {
+        UsigContext before = context;
         context = new UsigContext(
                 directory.orElseThrow(
                         () -> new ConfigException(
@@ -86,6 +93,11 @@ final class OwnUsig implements AutoCloseable {
                 usigs.settings());
         try {
             provider = platform.usigProvider(usigs.provider());
+            if (usig != null
+                    && !context.equals(before)
+                    && usig.identity().provider().equals(usigs.provider())) {
+                usig.reconfigure(context);
+            }
             return new KnownUsigs(provider, context, usigs, earlier, platform.log());
         } catch (IllegalArgumentException e) {
             throw new ConfigException("usig: " + e.getMessage(), e);
@@ -120,7 +132,28 @@ final class OwnUsig implements AutoCloseable {
         generation = usig.identity().epoch();
         mayBlock = usig.mayBlock();
         meter.read(usig);
+        meter.watch(Optional.of(usig));
+        watchFiles();
+        usig.budget()
+                .ifPresent(budget ->
+                        platform.log().info("The USIG's budget has {} of {} UIs left", budget.left(), budget.burst()));
         return usig;
+    }
+
+    private synchronized void watchFiles() {
+        inspected = usig;
+        inspectedDirectory = Optional.of(context.directory()).filter(Files::isDirectory);
+    }
+
+    /** Throws if the files of the open USIG are gone. Otherwise nobody would notice that before the next start. */
+    synchronized void inspect() throws IOException {
+        if (inspected == null) {
+            return;
+        }
+        if (inspectedDirectory.isPresent() && !PrivateFiles.exists(inspectedDirectory.get())) {
+            throw UsigStateException.vanished(inspectedDirectory.get());
+        }
+        inspected.inspect();
     }
 
     /** A counter that was given out and then forgotten would be given out again, to another message. */
@@ -275,8 +308,8 @@ final class OwnUsig implements AutoCloseable {
         close();
         for (long next = least; ; next++) {
             try {
-                KnownCounter start =
-                        new KnownCounter(provider.renew(context, next).epoch(), 0);
+                KnownCounter start = new KnownCounter(
+                        UsigProvider.renewOrInit(provider, context, next).epoch(), 0);
                 store.note(start);
                 return open(Optional.of(start)).identity();
             } catch (IllegalArgumentException e) {
@@ -292,6 +325,10 @@ final class OwnUsig implements AutoCloseable {
     @Override
     public void close() {
         if (usig != null) {
+            meter.watch(Optional.empty());
+            synchronized (this) {
+                inspected = null;
+            }
             try {
                 usig.close();
             } catch (IOException | RuntimeException e) {

@@ -382,6 +382,11 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         return store.inspect();
     }
 
+    /** Throws if the files of the open USIG are gone. On any thread. */
+    public void inspectUsig() throws IOException {
+        usig.inspect();
+    }
+
     /** Makes the UI that the protocol has asked for. */
     public UniqueIdentifier certify(Effect.Certify wanted) throws IOException {
         return usig.certify(wanted.message());

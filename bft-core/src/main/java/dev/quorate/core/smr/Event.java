@@ -16,6 +16,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.UniqueIdentifier;
+import dev.quorate.usig.UsigBudget;
 import dev.quorate.usig.UsigIdentity;
 import java.time.Duration;
 import java.util.Collections;
@@ -117,6 +118,9 @@ public sealed interface Event {
      * @param took how long it needed for that
      */
     record Certified(UniqueIdentifier ui, Duration took) implements Event {}
+
+    /** The budget of this replica's USIG. A driver reports it at the start of a round if it has changed. */
+    record BudgetRead(UsigBudget budget) implements Event {}
 
     /** A message arrived and was found valid. */
     record Received(Verified<? extends Message> message) implements Event {}

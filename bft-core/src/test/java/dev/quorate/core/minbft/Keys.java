@@ -6,6 +6,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Sealer;
@@ -38,6 +39,10 @@ final class Keys {
     /** The client's request with that number, in one epoch. */
     Verified<Request> request(ClusterConfig config, long number, Bytes operation) {
         return request(config, new Request(new RequestId(new ClientId(0), 1, number), operation));
+    }
+
+    Verified<Complaint> complaint(long lateMillis) {
+        return cluster.clientSealer(0).seal(new Complaint(new ClientId(0), lateMillis, 0));
     }
 
     Verified<Request> request(ClusterConfig config, Request request) {

@@ -374,7 +374,7 @@ public final class NettyReplica implements ControlledReplica {
     public ReplicaMetrics metrics() {
         UsigMeter meter = lifecycle.usigMeter();
         return reports.metrics(
-                new UsigMetrics(meter.uis(), driver.usig().busyTime(), meter.writes()),
+                new UsigMetrics(meter.uis(), driver.usig().busyTime(), meter.writes(), meter.budget()),
                 new DiskMetrics(
                         driver.disk().use(),
                         lifecycle.current().core().service().maps().releasedTrees()));

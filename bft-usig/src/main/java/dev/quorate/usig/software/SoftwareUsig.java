@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A USIG in the replica's own process. Certificates are made again when asked for, so only digests are kept. */
@@ -20,6 +21,7 @@ final class SoftwareUsig implements Usig {
     private final CounterMode mode;
     private final Certifier certifier;
     private final CounterLog log;
+    private final Optional<StateWatch> watch;
     private final Closeable resources;
     private final ArrayDeque<Digest> unconfirmed;
     private final AtomicBoolean busy = new AtomicBoolean();
@@ -27,8 +29,16 @@ final class SoftwareUsig implements Usig {
     private boolean closed;
     private boolean failed;
 
-    /** @param resources closed with this */
-    SoftwareUsig(UsigIdentity identity, CounterMode mode, Certifier certifier, Opening opening, Closeable resources) {
+    /** @param watch empty if the state is not in a file
+     * @param resources closed with this */
+    SoftwareUsig(
+            UsigIdentity identity,
+            CounterMode mode,
+            Certifier certifier,
+            Opening opening,
+            Optional<StateWatch> watch,
+            Closeable resources) {
+        this.watch = watch;
         this.identity = identity;
         this.mode = mode;
         this.certifier = certifier;
@@ -135,6 +145,13 @@ final class SoftwareUsig implements Usig {
             }
         } finally {
             busy.set(false);
+        }
+    }
+
+    @Override
+    public void inspect() throws IOException {
+        if (watch.isPresent()) {
+            watch.get().requirePresent();
         }
     }
 

@@ -133,7 +133,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
                     file.close();
                 }
             };
-            return new SoftwareUsig(header.identity(), header.mode(), certifier, opening, resources);
+            return new SoftwareUsig(header.identity(), header.mode(), certifier, opening, watch(directory), resources);
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
@@ -157,7 +157,11 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         UsigIdentity identity = header.opened() ? identity(epoch + 1, certifier) : header.identity();
         StateFile.create(directory, StateHeader.of(CounterMode.VOLATILE, true, identity));
         forgetAllBut(directory, List.of()); // What is in memory only needs no file.
-        return new SoftwareUsig(identity, CounterMode.VOLATILE, certifier, Opening.fresh(), lock);
+        return new SoftwareUsig(identity, CounterMode.VOLATILE, certifier, Opening.fresh(), watch(directory), lock);
+    }
+
+    private static Optional<StateWatch> watch(Path directory) throws IOException {
+        return Optional.of(new StateWatch(directory.resolve(StateFile.NAME)));
     }
 
     private UsigIdentity begin(Path directory, CounterMode mode, long epoch, Optional<UsigIdentity> before)

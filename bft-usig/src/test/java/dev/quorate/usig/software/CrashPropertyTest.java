@@ -43,7 +43,8 @@ class CrashPropertyTest {
 
     private static SoftwareUsig open(MemoryStorage disk, Optional<KnownCounter> known) throws IOException {
         StateFile file = StateFile.open(HEADER, disk, "the disk");
-        return new SoftwareUsig(HEADER.identity(), CounterMode.SYNCED, CERTIFIER, Opening.synced(file, known), file);
+        return new SoftwareUsig(
+                HEADER.identity(), CounterMode.SYNCED, CERTIFIER, Opening.synced(file, known), Optional.empty(), file);
     }
 
     @Property(tries = 150, seed = "1")
@@ -127,7 +128,8 @@ class CrashPropertyTest {
     void theLastCounterOfAnEpochIsTheLast() throws IOException {
         Opening atTheEnd =
                 new Opening(Long.MAX_VALUE - 1, List.of(), Opening.fresh().log());
-        SoftwareUsig usig = new SoftwareUsig(HEADER.identity(), CounterMode.SYNCED, CERTIFIER, atTheEnd, () -> {});
+        SoftwareUsig usig = new SoftwareUsig(
+                HEADER.identity(), CounterMode.SYNCED, CERTIFIER, atTheEnd, Optional.empty(), () -> {});
         assertThat(usig.createUi(message(1)).counter()).isEqualTo(Long.MAX_VALUE);
         usig.confirm(Long.MAX_VALUE);
         assertThatThrownBy(() -> usig.createUi(message(2)))

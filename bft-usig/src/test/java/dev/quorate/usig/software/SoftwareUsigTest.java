@@ -358,4 +358,25 @@ class SoftwareUsigTest {
             }
         }
     }
+
+    @Test
+    void aStateFileThatIsDeletedOrReplacedWhileOpenIsNoticed() throws IOException {
+        for (String counter : List.of("synced", "log", "volatile")) {
+            UsigContext context = context(counter, counter);
+            Path file = context.directory().resolve(StateFile.NAME);
+            hmac.init(context, 0);
+            try (Usig usig = hmac.open(context, Optional.empty())) {
+                usig.inspect();
+
+                Path aside = Files.move(file, file.resolveSibling("aside"));
+                assertThatThrownBy(usig::inspect).hasMessageContaining("was deleted");
+                Files.copy(aside, file);
+                assertThatThrownBy(usig::inspect).hasMessageContaining("replaced");
+
+                if (counter.equals("synced")) {
+                    assertThatThrownBy(() -> usig.createUi(MESSAGE)).hasMessageContaining("replaced");
+                }
+            }
+        }
+    }
 }

@@ -11,6 +11,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.storage.DiskUse;
 import dev.quorate.transport.NettyRuntime;
 import dev.quorate.transport.metrics.ReplicaMetrics;
+import dev.quorate.usig.UsigBudget;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -201,7 +202,7 @@ final class StatusMeters {
         }
     }
 
-    /** All are 0 in PBFT. */
+    /** The counters are 0 in PBFT. */
     private void usig() {
         counter("quorate.usig.uis", "UIs made", all -> (double) all.usig().uis());
         counter(
@@ -210,6 +211,18 @@ final class StatusMeters {
                 all -> all.usig().time().toNanos() / 1e9);
         counter("quorate.usig.writes", "Writes that wear out the device", all ->
                 (double) all.usig().writes());
+        budget(
+                "quorate.usig.budget.uis",
+                "UIs left in the budget; negative while the reserve is in use",
+                UsigBudget::left);
+        budget("quorate.usig.burst.uis", "UIs in a full budget", UsigBudget::burst);
+    }
+
+    private void budget(String name, String description, ToDoubleFunction<UsigBudget> value) {
+        gauge(
+                name,
+                description,
+                () -> metrics().usig().budget().map(value::applyAsDouble).orElse(Double.NaN));
     }
 
     private void gauge(String name, String description, DoubleSupplier value) {

@@ -17,8 +17,10 @@ import dev.quorate.operator.usig.Enrolments;
 import dev.quorate.operator.usig.UsigClaim;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -251,5 +253,23 @@ class UsigCommandTest {
     void initDoesNotPutAllUsigsIntoOneDevice() {
         assertThat(type(2, "init ./all" + MINBFT)).contains("on its own machine", "card" + MINBFT);
         assertThat(file("all")).doesNotExist();
+    }
+
+    @Test
+    void withoutTheProviderNoUsigPassesAsVerified() throws IOException {
+        type(0, "found ./alpha ./alpha/alpha.card " + BETA);
+        String config = Files.readString(file("alpha/cluster.yaml"));
+        String name = PretendDeviceProvider.NAME;
+        String missing = "x".repeat(name.length());
+        Files.writeString(
+                Files.createDirectory(file("signer")).resolve("cluster.yaml"),
+                config.replace(name, missing).replace(hex(name), hex(missing)));
+
+        assertThat(type(0, "fingerprint ./signer"))
+                .contains("replica 0 is NOT verified", "replica 1 is NOT verified", "class path");
+    }
+
+    private static String hex(String text) {
+        return HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8));
     }
 }

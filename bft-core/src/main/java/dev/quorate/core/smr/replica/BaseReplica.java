@@ -210,6 +210,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.synchronizer.onDisconnected(disconnected.peer());
         } else if (event instanceof Event.Certified answer) {
             onCertified(answer);
+        } else if (event instanceof Event.BudgetRead read) {
+            parts.budget.onRead(read.budget());
         } else if (event instanceof Event.UsigRenewed renewed) {
             parts.rejoins.onUsigRenewed(renewed);
         } else if (event instanceof Event.Predicted predicted) {
@@ -258,8 +260,11 @@ public abstract class BaseReplica implements ReplicaProtocol {
             case CHECKPOINT -> parts.checkpoints.add(received.as(Checkpoint.class));
             case STABLE -> parts.checkpoints.onStable(received.as(Stable.class));
             case REQ_VIEW_CHANGE -> parts.synchronizer.onReqViewChange(received.as(ReqViewChange.class));
-            case COMPLAINT ->
-                parts.judge.onComplaint(received.as(Complaint.class).message());
+            case COMPLAINT -> {
+                if (!parts.budget.excusesWaiting()) {
+                    parts.judge.onComplaint(received.as(Complaint.class).message());
+                }
+            }
             case REQ_CHECKPOINT ->
                 parts.orderlyStop.onRequest(received.as(ReqCheckpoint.class).message());
             case FETCH_STATE -> parts.stateSource.onFetch(received.as(FetchState.class));
@@ -421,7 +426,8 @@ public abstract class BaseReplica implements ReplicaProtocol {
                 parts.execution.executed(),
                 parts.window.low(),
                 parts.pool.size(),
-                parts.pool.oldestWaiting().isPresent(),
+                parts.pool.oldestWaiting().isPresent()
+                        && !parts.budget.explainsStall(parts.synchronizer.suspectsAlone()),
                 logSize(),
                 parts.pool.bytes(),
                 logBytes(),

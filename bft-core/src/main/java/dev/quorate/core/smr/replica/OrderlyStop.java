@@ -79,7 +79,9 @@ final class OrderlyStop {
             return;
         }
         // Never beyond the checkpoint after what is under way, whatever position a faulty replica names.
-        SequenceNumber underWay = parts.execution.scheduled().plus(parts.limits.get(Limit.PIPELINE_DEPTH));
+        // Without a budget nothing is under way, and repeated requests must not spend the reserve.
+        int ahead = parts.budget.permitsOrdering() ? parts.limits.get(Limit.PIPELINE_DEPTH) : 0;
+        SequenceNumber underWay = parts.execution.scheduled().plus(ahead);
         if (!at.isAfter(underWay)) {
             parts.filling.begin(at);
             ticksToNextFill = Retransmission.idleTicks(parts);

@@ -103,7 +103,8 @@ public final class Proposer {
         if (asked == null && mayFill()) {
             ordering.ownBatch(lastProposed.next()).ifPresent(this::propose);
         }
-        Optional<Verified<Rejoin>> rejoin = parts.rejoins.next();
+        boolean hasBudget = parts.budget.permitsOrdering();
+        Optional<Verified<Rejoin>> rejoin = hasBudget ? parts.rejoins.next() : Optional.empty();
         while (asked == null && rejoin.isPresent() && !rejoin.equals(lastRejoin) && mayPropose()) {
             if (!hasRoom()) {
                 propose(parts.filling.filler());
@@ -120,6 +121,7 @@ public final class Proposer {
         boolean marks = hurries && parts.filling.filler().isMarker();
         while (asked == null
                 && !marks
+                && hasBudget
                 && parts.pool.hasReady()
                 && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
             if (!hasRoom()) {

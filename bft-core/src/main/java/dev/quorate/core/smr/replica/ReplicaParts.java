@@ -62,6 +62,7 @@ public final class ReplicaParts {
     public final StateSource stateSource;
     final Queries queries;
     final Filling filling;
+    final UiBudget budget;
     final MapUpkeep mapUpkeep;
     final ReplayCheck replayCheck;
     final OrderlyStop orderlyStop = new OrderlyStop(this);
@@ -128,6 +129,7 @@ public final class ReplicaParts {
         mapUpkeep = new MapUpkeep(config.epoch().begin(), checkpoints, stateTransfer, effects);
         queries = new Queries(config, self, sealer, replies, execution, checkpoints, effects, this::mode);
         filling = new Filling(config, window, execution);
+        budget = new UiBudget(config);
         replayCheck = new ReplayCheck(self, sealer, window, effects);
         judge = new PrimaryJudge(limits, synchronizer, effects);
     }
@@ -223,6 +225,7 @@ public final class ReplicaParts {
         waits.onEntered();
         forwarding.onEntered();
         filling.onEntered();
+        budget.onEntered();
     }
 
     /**

@@ -35,9 +35,10 @@ final class Waits {
         parts.rejoins.tick();
         timeCheckpoint(scheduled);
 
-        Optional<RequestPool.Wait> oldest = parts.pool.oldestWaiting();
+        boolean isExcused = parts.budget.excusesWaiting();
+        Optional<RequestPool.Wait> oldest = isExcused ? Optional.empty() : parts.pool.oldestWaiting();
         long request = oldest.map(RequestPool.Wait::ticks).orElse(0L);
-        long rejoin = parts.rejoins.oldestWaiting();
+        long rejoin = isExcused ? 0 : parts.rejoins.oldestWaiting();
         // At the end of the window, no primary may order. Then a replica's own work includes writing its state.
         boolean isAtEnd = parts.execution.waitsForStable();
         parts.judge.onTick(new PrimaryJudge.Progress(
@@ -52,6 +53,9 @@ final class Waits {
         }
         parts.judge.onWaited(rejoin, "a REJOIN");
         parts.judge.onWaited(awaitedTicks - ticksToAwaited, "a checkpoint");
+        if (!parts.isPrimary() && parts.synchronizer.isActive() && parts.budget.isOverdrawn()) {
+            parts.synchronizer.suspect("it orders more than the budget of this replica's USIG allows");
+        }
         if (parts.isPrimary() && parts.lacksFirstState()) {
             parts.synchronizer.suspect("this replica has to get the state first with which the epoch begins");
         }

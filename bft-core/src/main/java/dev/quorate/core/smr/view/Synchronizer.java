@@ -99,6 +99,11 @@ public final class Synchronizer {
         return phase == Phase.ACTIVE;
     }
 
+    /** Whether this replica asks for another view, and too few others do. */
+    public boolean suspectsAlone() {
+        return isActive() && peers.wishOf(self).compareTo(view) > 0;
+    }
+
     public ReplicaId primary() {
         return view.primary(quorums.n());
     }

@@ -3,12 +3,14 @@ package dev.quorate.sample.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.testing.Swtpm;
+import dev.quorate.usig.UsigBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,13 +64,14 @@ class TpmGuideTest {
             replicas.add(terminal.start(command));
         } else if (command.startsWith("kv found") || command.startsWith("kv fingerprint")) {
             assertThat(terminal.type(0, command))
-                    .contains("(gamma) is verified")
+                    .contains("(gamma) is verified", "TPMs wear out")
                     .doesNotContain("NOT verified");
             GuideTerminal.send(temporary.resolve("alpha"), temporary.resolve("beta"));
             GuideTerminal.send(temporary.resolve("alpha"), temporary.resolve("gamma"));
         } else if (command.startsWith("kv usig remove")) {
             answerWhileTheReplicaRuns();
             admitANewcomer();
+            spendAndRaiseTheBudget();
             terminal.type(2, command);
             replicas.get(2).toHandle().destroy();
             assertThat(replicas.get(2).waitFor()).isZero();
@@ -88,13 +91,38 @@ class TpmGuideTest {
         }
         Cli.Ended made = Cli.runProcess(Map.of("QUORATE_TPM", tpm.socket().toString()), terminal.arguments(command));
         assertThat(made.exitCode()).as(made.out()).isZero();
-        assertThat(made.out()).contains("usig-evidence:").doesNotContain("are software");
+        assertThat(made.out())
+                .contains("usig-evidence:", "the TPM at " + tpm.socket(), "TPMs wear out")
+                .doesNotContain("are software");
     }
 
     private void answerWhileTheReplicaRuns() {
         terminal.type(0, "kv usig challenge alpha beta.card --roots ROOTS");
         terminal.type(0, "kv usig answer beta alpha-to-beta.challenge");
         terminal.type(0, "kv usig check alpha alpha-to-beta.answer");
+    }
+
+    private void spendAndRaiseTheBudget() {
+        setBurst(1, UsigBudget.MIN_BURST);
+        long written = IntStream.rangeClosed(0, UsigBudget.MIN_BURST)
+                .takeWhile(
+                        i -> Cli.run(terminal.arguments("kv put beta key " + i)).exitCode() == 0)
+                .count();
+
+        assertThat(written).isLessThan(UsigBudget.MIN_BURST);
+        assertThat(terminal.type(0, "kv status beta")).contains("3 of 3 replicas are ready", "budget");
+        terminal.type(2, "kv protocol alpha minbft --counter orderly");
+        terminal.type(2, "kv protocol alpha minbft --usig-setting burstUis=1");
+
+        setBurst(2, 100);
+        terminal.type(0, "kv put beta key again");
+    }
+
+    private void setBurst(int epoch, int uis) {
+        assertThat(terminal.type(1, "kv protocol alpha minbft --usig-setting burstUis=" + uis))
+                .contains("bursts of " + uis);
+        terminal.type(0, "kv sign beta alpha/change-" + epoch);
+        terminal.type(0, "kv apply alpha alpha/change-" + epoch);
     }
 
     private void admitANewcomer() throws IOException, InterruptedException {

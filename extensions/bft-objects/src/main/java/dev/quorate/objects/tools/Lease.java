@@ -92,6 +92,9 @@ public final class Lease implements AutoCloseable {
      * Renews the lease in the background until it is closed or this process ends: for leaders and members of groups.
      * Returns this lease. It is lost all the same if the cluster cannot be reached for too long, so look at
      * {@link #isHeld} before each step that only a holder may do.
+     *
+     * <p>Each renewal is an ordered request, and there are three in each duration. With TPMs, they count against the budget of writes:
+     * see docs/guides/tpm.md.
      */
     public Lease keep() {
         caller.waiter().later(duration.toNanos() / 3, () -> {

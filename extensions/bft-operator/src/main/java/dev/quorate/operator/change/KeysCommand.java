@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.operator.usig.DeviceCertificate;
 import dev.quorate.operator.usig.UsigClaim;
 import dev.quorate.operator.usig.UsigOptions;
 import dev.quorate.usig.UsigIdentity;
@@ -93,6 +94,9 @@ public final class KeysCommand implements Runnable {
         @Mixin
         private UsigOptions usigs;
 
+        @Mixin
+        private DeviceCertificate certificate;
+
         @Override
         public Integer call() throws IOException {
             ClusterFolder folder = new ClusterFolder(path);
@@ -102,6 +106,9 @@ public final class KeysCommand implements Runnable {
             }
             UsigChoice choice = usigs.choiceIn(config);
             UsigIdentity made = NewUsigs.make(folder, config, number, choice);
+            certificate.giveTo(choice, folder.usigDirectory(number));
+            choice.describe(folder.usigDirectory(number))
+                    .forEach(spec.commandLine().getErr()::println);
             if (choice.find().enrolment().isPresent()) {
                 Path evidence = UsigClaim.writeEvidence(folder, config, number, made, choice);
                 // Standard output has only the identity, for scripts.

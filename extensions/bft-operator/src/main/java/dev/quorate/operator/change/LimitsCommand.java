@@ -67,7 +67,10 @@ public final class LimitsCommand implements Callable<Integer> {
             return Arrays.stream(Limit.values())
                     .filter(limit -> limit.configName().equals(name))
                     .findFirst()
-                    .orElseThrow(() -> CliException.mistake("there is no limit " + name));
+                    .orElseThrow(
+                            () -> CliException.mistake(
+                                    "there is no limit " + name
+                                            + "; 'limits DIR' lists them, and 'protocol DIR minbft --usig-setting' changes a setting of the USIGs"));
         }
     }
 }

@@ -116,7 +116,7 @@ final class NewUsigs {
     private static UsigIdentity renew(UsigProvider provider, UsigContext context, long least) throws IOException {
         for (long epoch = least; ; epoch++) {
             try {
-                return provider.renew(context, epoch);
+                return provider.renewForChange(context, epoch);
             } catch (IllegalArgumentException e) {
                 if (epoch >= least + EPOCHS_AHEAD) {
                     throw e;

@@ -12,6 +12,7 @@ import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.operator.usig.Enrolments;
 import dev.quorate.operator.usig.UsigOptions;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Spec;
         name = "protocol",
         description = {
             "Show by which protocol a cluster orders requests, or change that while it runs.",
-            "For minbft this makes a trusted counter for each replica."
+            "For minbft this makes a trusted counter for each replica. If the cluster has minbft already, --usig-setting changes a setting, such as the budget of a TPM."
         })
 public final class ProtocolCommand implements Callable<Integer> {
     @Spec
@@ -70,16 +71,21 @@ public final class ProtocolCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void show(ClusterConfig config) {
+    private void show(ClusterConfig config) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         out.println(ClusterSummary.line(config));
         config.usig().ifPresent(usig -> out.println("Each has a trusted counter of the kind " + usig.provider() + "."));
         config.usig().flatMap(usig -> UsigChoice.warning(usig.provider())).ifPresent(out::println);
+        new Enrolments(options.folder().path()).describe(spec, config);
     }
 
     private void plan(PendingChange pending, Optional<UsigChoice> choice) throws IOException, InterruptedException {
         ClusterConfig inForce = pending.inForce();
         if (inForce.protocol() == wanted) {
+            if (wanted == Protocol.MINBFT) {
+                usigs.change(
+                        pending.change(), pending.folder(), Program.of(spec).startedAs());
+            }
             return;
         }
         int needed = ProtocolName.smallestCluster(wanted);
@@ -111,6 +117,7 @@ public final class ProtocolCommand implements Callable<Integer> {
         for (int number : here) {
             requireFiles(pending, number);
         }
+        choice.describe(pending.folder().path()); // A value that the provider refuses would stop all replicas.
         UsigChoice.warning(choice.provider()).ifPresent(spec.commandLine().getOut()::println);
         pending.change().toMinBft(choice.provider(), choice.settings());
         NewUsigs.makeAll(pending, here, choice);

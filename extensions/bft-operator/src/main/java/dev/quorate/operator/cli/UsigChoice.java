@@ -4,10 +4,14 @@ import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigProvider;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Which USIGs a new cluster gets.
@@ -81,6 +85,24 @@ public record UsigChoice(String provider, Map<String, String> settings) {
             return new UsigChoice(name, Map.of(COUNTER, counter));
         }
         return new UsigChoice(name, SOFTWARE.contains(name) ? Map.of(COUNTER, LOG) : Map.of());
+    }
+
+    /** The same with further settings, which replace those of the same name. */
+    public UsigChoice with(Map<String, String> more) {
+        Map<String, String> all = new TreeMap<>(settings);
+        all.putAll(more);
+        return new UsigChoice(provider, all);
+    }
+
+    /** See {@link UsigProvider#describe}. */
+    public List<String> describe(Path directory) throws IOException {
+        try {
+            return find().describe(new UsigContext(directory, settings)).stream()
+                    .map(Text::escape)
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw CliException.mistake(e.getMessage(), e);
+        }
     }
 
     /** Whether a replica's store has to be synced for its counter. */

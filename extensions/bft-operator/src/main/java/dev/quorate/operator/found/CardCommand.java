@@ -18,6 +18,7 @@ import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.SignaturesName;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.operator.usig.DeviceCertificate;
 import dev.quorate.operator.usig.UsigClaim;
 import dev.quorate.operator.usig.UsigOptions;
 import dev.quorate.usig.UsigIdentity;
@@ -25,10 +26,10 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -90,11 +91,8 @@ public final class CardCommand implements Callable<Integer> {
     @Mixin
     private UsigOptions usigs;
 
-    @Option(
-            names = "--usig-setting",
-            paramLabel = "NAME=VALUE",
-            description = "A setting of the USIG's provider, such as socket=PATH. All parties need the same.")
-    private Map<String, String> usigSettings = Map.of();
+    @Mixin
+    private DeviceCertificate certificate;
 
     @Option(
             names = "--identity",
@@ -133,6 +131,12 @@ public final class CardCommand implements Callable<Integer> {
                 .usig()
                 .flatMap(usig -> UsigChoice.warning(usig.identity().provider()))
                 .ifPresent(out::println);
+        if (party.card().usig().isPresent()) {
+            Card.Usig usig = party.card().usig().get();
+            new UsigChoice(usig.identity().provider(), usig.settings())
+                    .describe(party.unnumberedUsig())
+                    .forEach(out::println);
+        }
         UsigClaim.of(party.card()).ifPresent(claim -> explainEnrolment(out, claim));
         return 0;
     }
@@ -142,6 +146,7 @@ public final class CardCommand implements Callable<Integer> {
         out.println(
                 claim.evidence().isEmpty()
                         ? "Warning: the USIG's device has no certificate of its maker, so no other party can verify it."
+                                + " If the maker publishes one, make the card again with --ek-certificate."
                         : "Each other party verifies your USIG with '" + program + " usig challenge'.");
         out.printf(
                 "The USIG takes up space in its device. Before you delete the folder, run: %s usig remove %s%n",
@@ -174,18 +179,22 @@ public final class CardCommand implements Callable<Integer> {
         return card;
     }
 
-    private void addUsig(NewCard card) {
+    private void addUsig(NewCard card) throws IOException {
         Optional<UsigChoice> choice = usigs.choice(protocol);
+        List<X509Certificate> certificates = certificate.read();
+        if (!certificates.isEmpty() && (choice.isEmpty() || usigIdentity != null)) {
+            throw CliException.mistake(
+                    "--ek-certificate goes with --protocol minbft --usig tpm, and without --identity");
+        }
         if (choice.isEmpty()) {
-            if (usigIdentity != null || !usigSettings.isEmpty()) {
-                throw CliException.mistake("--identity and --usig-setting go with --protocol minbft");
+            if (usigIdentity != null) {
+                throw CliException.mistake("--identity goes with --protocol minbft");
             }
             return;
         }
-        Map<String, String> settings = new TreeMap<>(choice.get().settings());
-        settings.putAll(usigSettings);
+        Map<String, String> settings = choice.get().settings();
         if (usigIdentity == null) {
-            card.usig(choice.get().provider(), settings);
+            card.usig(choice.get().provider(), settings).deviceCertificates(certificates);
             return;
         }
         try {

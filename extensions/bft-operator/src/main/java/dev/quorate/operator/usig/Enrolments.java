@@ -16,6 +16,7 @@ import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigEnrolment.Challenge;
 import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -79,11 +80,24 @@ public record Enrolments(Path folder) {
 
     /** Says for each replica whether this party has verified its USIG. Throws if two are known to share a device. */
     public void report(CommandSpec spec, ClusterConfig config) throws IOException {
+        describe(spec, config);
         report(spec, config, replica -> true);
+    }
+
+    /** Says what the settings of the USIGs mean, if their provider is on the class path. */
+    public void describe(CommandSpec spec, ClusterConfig config) throws IOException {
+        if (config.usig().flatMap(Enrolments::providerOf).isPresent()) {
+            UsigChoice.of(config.usig().get())
+                    .describe(folder)
+                    .forEach(spec.commandLine().getOut()::println);
+        }
     }
 
     /** The same for the USIGs that a change brings. */
     public void reportChange(CommandSpec spec, ClusterConfig inForce, ClusterConfig next) throws IOException {
+        if (!inForce.usig().map(UsigChoice::of).equals(next.usig().map(UsigChoice::of))) {
+            describe(spec, next);
+        }
         report(spec, next, replica -> !identity(inForce, replica.number()).equals(identity(next, replica.number())));
     }
 
@@ -92,8 +106,15 @@ public record Enrolments(Path folder) {
     }
 
     private void report(CommandSpec spec, ClusterConfig config, Predicate<ReplicaInfo> isNew) throws IOException {
-        if (config.replicas().stream().noneMatch(isNew)
-                || !config.usig().map(Enrolments::canEnrol).orElse(false)) {
+        if (config.replicas().stream().noneMatch(isNew) || config.usig().isEmpty()) {
+            return;
+        }
+        Optional<UsigProvider> provider = providerOf(config.usig().get());
+        if (provider.isEmpty()) {
+            reportUnchecked(spec, config, isNew);
+            return;
+        }
+        if (provider.get().enrolment().isEmpty()) {
             return;
         }
         List<UsigClaim> own = OwnUsig.in(folder).stream().map(OwnUsig::claim).toList();
@@ -114,12 +135,24 @@ public record Enrolments(Path folder) {
         UsigClaim.requireOwnDevices(members);
     }
 
+    /** Silence would read as approval. */
+    private static void reportUnchecked(CommandSpec spec, ClusterConfig config, Predicate<ReplicaInfo> isNew) {
+        String provider = Text.escape(config.usig().orElseThrow().provider());
+        config.replicas().stream()
+                .filter(isNew)
+                .forEach(replica -> spec.commandLine()
+                        .getOut()
+                        .printf(
+                                "The USIG of replica %d is NOT verified by this program, which cannot load the provider '%s'. Put its jar on the class path, and run this again.%n",
+                                replica.number(), provider));
+    }
+
     /** An administrator's program may sign a change without having the provider. */
-    private static boolean canEnrol(UsigConfig usigs) {
+    private static Optional<UsigProvider> providerOf(UsigConfig usigs) {
         try {
-            return UsigChoice.of(usigs).find().enrolment().isPresent();
+            return Optional.of(UsigChoice.of(usigs).find());
         } catch (CliException e) {
-            return false;
+            return Optional.empty();
         }
     }
 

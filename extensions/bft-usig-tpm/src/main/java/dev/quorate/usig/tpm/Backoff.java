@@ -20,6 +20,12 @@ final class Backoff {
         if (System.nanoTime() - end >= 0) {
             return false;
         }
+        sleep();
+        return true;
+    }
+
+    /** Waits before the next attempt, even if the time is up. */
+    void sleep() throws InterruptedIOException {
         try {
             Thread.sleep(1 + ThreadLocalRandom.current().nextInt(pauseMillis));
         } catch (InterruptedException e) {
@@ -27,6 +33,5 @@ final class Backoff {
             throw new InterruptedIOException("interrupted while waiting for the TPM");
         }
         pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
-        return true;
     }
 }

@@ -16,7 +16,7 @@ interface Connection extends Closeable {
 
     /**
      * True for swtpm's socket: no other program is connected, and sessions outlive their connection. On a device, other
-     * programs run at the same time, and the kernel flushes the sessions of each when it ends.
+     * programs run at the same time, and the kernel flushes the sessions of each when it ends, except those that it has saved.
      */
     boolean isExclusive();
 }

@@ -22,9 +22,11 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -105,28 +107,39 @@ record EkCertificate(X509Certificate leaf, List<X509Certificate> intermediates) 
 
     /** A maker's root also certifies keys that are not EKs, and whoever has one of those could answer for any key. */
     private String requireEk() {
+        String flaw;
         try {
             boolean[] usage = leaf.getKeyUsage();
             List<String> purposes = leaf.getExtendedKeyUsage();
-            Collection<List<?>> names = leaf.getSubjectAlternativeNames();
-            if (leaf.getBasicConstraints() < 0
-                    && usage != null
-                    && (usage[KEY_ENCIPHERMENT] || usage[KEY_AGREEMENT])
-                    && (purposes == null || purposes.contains(EK_PURPOSE))
-                    && names != null) {
-                for (List<?> name : names) {
-                    Matcher maker = MANUFACTURER.matcher(directoryName(name));
-                    if (maker.find()) {
-                        return maker.group(1);
-                    }
-                }
+            Optional<String> maker = maker();
+            if (leaf.getBasicConstraints() >= 0) {
+                flaw = "it is that of an authority. Do not accept this card";
+            } else if (usage == null || !(usage[KEY_ENCIPHERMENT] || usage[KEY_AGREEMENT])) {
+                flaw = "its key is not for decrypting. Do not accept this card";
+            } else if (purposes != null && !purposes.contains(EK_PURPOSE)) {
+                flaw = "it names other purposes. Do not accept this card";
+            } else if (maker.isEmpty()) {
+                flaw =
+                        "no alternative name states a TPM's maker, as the TCG's profile demands. Some virtual TPMs have such certificates,"
+                                + " but nothing tells them from those of ordinary keys. Ask its owner for a card from another TPM, or use PBFT";
+            } else {
+                return maker.get();
             }
         } catch (CertificateParsingException | RuntimeException e) {
             // The JDK parses names late, and then throws unchecked exceptions.
             throw malformed(e);
         }
-        throw new IllegalArgumentException(
-                "its certificate is not that of a TPM's endorsement key; do not accept this card");
+        throw new IllegalArgumentException("its certificate is not that of a TPM's endorsement key: " + flaw);
+    }
+
+    private Optional<String> maker() throws CertificateParsingException {
+        Collection<List<?>> names = leaf.getSubjectAlternativeNames();
+        return Stream.ofNullable(names)
+                .flatMap(Collection::stream)
+                .map(name -> MANUFACTURER.matcher(directoryName(name)))
+                .filter(Matcher::find)
+                .map(match -> match.group(1))
+                .findFirst();
     }
 
     private static String directoryName(List<?> alternativeName) {

@@ -4,13 +4,22 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigEnrolment;
 import dev.quorate.usig.tpm.Tpm.Auth;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
-/** Reads a TPM's EK certificate, and uses its endorsement key (EK). Changes nothing in the TPM's non-volatile memory. */
-record Endorsement(Tpm tpm) {
+/**
+ * Reads a TPM's EK certificate, and uses its endorsement key (EK). Changes nothing in the TPM's non-volatile memory.
+ *
+ * @param directory the USIG's. Certificates in its {@link #FILE} take the place of those in the TPM
+ */
+record Endorsement(Tpm tpm, Path directory) {
+    /** The magic number is "QTPE". It holds the evidence. */
+    static final CheckedFile FILE = new CheckedFile(
+            "tpm-evidence", 0x51545045, "Restore this file from any backup, or make a new card with --ek-certificate");
     /** The TCG EK Credential Profile puts intermediate certificates into the indices from here on, one after the other. */
     static final int FIRST_CHAIN_INDEX = 0x01C00100;
 
@@ -24,6 +33,21 @@ record Endorsement(Tpm tpm) {
 
     /** The EK certificate and the intermediates; empty if the TPM has no EK certificate that is supported. */
     Bytes evidence() throws IOException {
+        Optional<Bytes> given = FILE.read(directory, in -> Bytes.wrap(in.rest()));
+        return given.isPresent() ? given.get() : stored();
+    }
+
+    /** Keeps evidence from the maker's server, if it certifies this TPM's EK. */
+    void use(Bytes evidence) throws IOException {
+        if (load(EkCertificate.of(evidence).leaf().getPublicKey()).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "this certificate is not that of the endorsement key of the TPM at " + tpm.device()
+                            + ". Fetch it on this machine with 'tpm2_getekcertificate', and put it first in its file");
+        }
+        FILE.write(directory, new Out().bytes(evidence.toArray()));
+    }
+
+    private Bytes stored() throws IOException {
         Optional<Bytes> certificate = certificate();
         if (certificate.isEmpty()) {
             return Bytes.EMPTY;
@@ -123,19 +147,25 @@ record Endorsement(Tpm tpm) {
 
     /** The handle of the certified EK. If it is not persistent, it lasts until the connection is closed. */
     private int loadEk() throws IOException {
-        Bytes certificate = certificate().orElseThrow(() -> TpmEnrolment.cannotAnswer("it has no EK certificate"));
-        PublicKey certified = EkCertificate.of(certificate).leaf().getPublicKey();
+        Bytes evidence = evidence();
+        if (evidence.isEmpty()) {
+            throw TpmEnrolment.cannotAnswer("it has no EK certificate");
+        }
+        return load(EkCertificate.of(evidence).leaf().getPublicKey())
+                .orElseThrow(
+                        () -> TpmEnrolment.cannotAnswer("its endorsement key differs from that in its certificate"));
+    }
+
+    /** Empty if the TPM's EK of that type is another key. */
+    private OptionalInt load(PublicKey certified) throws IOException {
         EkType type = EkType.of(certified);
         byte[] expected = type.publicArea(certified).toArray();
         Bytes name = Bytes.wrap(new Out().bytes(expected).name());
         if (Commands.nameAt(tpm, type.usualHandle()).equals(Optional.of(name))) {
-            return type.usualHandle();
+            return OptionalInt.of(type.usualHandle());
         }
         Bytes template = type.template(Bytes.wrap(read(type.nonceIndex())));
         Commands.Primary ek = Commands.createPrimary(tpm, Spec.TPM_RH_ENDORSEMENT, template.toArray());
-        if (!Arrays.equals(ek.publicArea().rest(), expected)) {
-            throw TpmEnrolment.cannotAnswer("its endorsement key differs from that in its certificate");
-        }
-        return ek.handle();
+        return Arrays.equals(ek.publicArea().rest(), expected) ? OptionalInt.of(ek.handle()) : OptionalInt.empty();
     }
 }

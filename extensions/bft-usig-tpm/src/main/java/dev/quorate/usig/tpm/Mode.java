@@ -28,6 +28,11 @@ enum Mode {
         return this == DURABLE ? 2 * identifiers : identifiers / INCREMENTS_FOR_A_WRITE;
     }
 
+    /** How many identifiers cause so many writes to the place that is written most, which is the counter. */
+    long identifiers(long writes) {
+        return this == DURABLE ? writes : writes * INCREMENTS_FOR_A_WRITE;
+    }
+
     /** The value of the setting {@code counter}. */
     String setting() {
         return name().toLowerCase(Locale.ROOT);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs commands on one connection. Closing it flushes the sessions and transient objects that it has made. All passwords are
@@ -43,6 +44,8 @@ final class Tpm implements Closeable {
     private final Duration patience;
     private final Set<Integer> own = new LinkedHashSet<>();
 
+    private BooleanSupplier outlastsThrottling = () -> false;
+
     /** Waits up to {@code patience} for a busy TPM. */
     Tpm(Path device, Connection connection, Duration patience) {
         this.device = device;
@@ -52,6 +55,14 @@ final class Tpm implements Closeable {
 
     Path device() {
         return device;
+    }
+
+    /**
+     * Waits without a limit for a TPM that throttles its writes. Chips of one model do that together, and it passes by itself, so it
+     * must not stop their replicas.
+     */
+    void outlastThrottlingWhile(BooleanSupplier isWanted) {
+        outlastsThrottling = isWanted;
     }
 
     Backoff backoff() {
@@ -76,7 +87,9 @@ final class Tpm implements Closeable {
                 return unmarshal(command, auths, in);
             }
             TpmException refusal = new TpmException(device, command, handles.isEmpty() ? 0 : handles.get(0), code);
-            if (!refusal.isTemporary() || !backoff.pause()) {
+            if (refusal.code() == TpmException.TPM_RC_NV_RATE && outlastsThrottling.getAsBoolean()) {
+                backoff.sleep();
+            } else if (!refusal.isTemporary() || !backoff.pause()) {
                 throw refusal;
             }
             // The commands that flush have no handles, so this does not recurse.

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -34,7 +35,20 @@ final class TpmEnrolment implements UsigEnrolment {
     @Override
     public Bytes evidence(UsigContext context) throws IOException {
         try (Tpm tpm = tpms.of(context.directory())) {
-            return new Endorsement(tpm).evidence();
+            return new Endorsement(tpm, context.directory()).evidence();
+        }
+    }
+
+    @Override
+    public void useCertificates(UsigContext context, List<X509Certificate> certificates) throws IOException {
+        Out evidence = new Out();
+        try (Tpm tpm = tpms.of(context.directory())) {
+            for (X509Certificate certificate : certificates) {
+                evidence.bytes(certificate.getEncoded());
+            }
+            new Endorsement(tpm, context.directory()).use(Bytes.wrap(evidence.toArray()));
+        } catch (CertificateEncodingException e) {
+            throw new IllegalArgumentException("a certificate is malformed: get it from the TPM's maker again", e);
         }
     }
 
@@ -74,7 +88,7 @@ final class TpmEnrolment implements UsigEnrolment {
             if (!Commands.nameAt(tpm, key).equals(Optional.of(name))) {
                 throw cannotAnswer("it does not have the USIG's key");
             }
-            byte[] secret = new Endorsement(tpm).activate(key, challenge.toArray());
+            byte[] secret = new Endorsement(tpm, context.directory()).activate(key, challenge.toArray());
             if (secret.length != Digest.LENGTH) {
                 throw cannotAnswer("the challenge is malformed");
             }

@@ -34,8 +34,8 @@ final class TpmException extends IOException {
     private static final int FMT1_ERROR = 0x03F;
 
     static final String BUSY =
-            "Another program keeps sessions or objects in it. Find it with 'fuser -v /dev/tpm*' and stop it,"
-                    + " or restart the machine";
+            "Another program keeps sessions or objects in it. Find it with 'fuser -v /dev/tpm*' and stop it."
+                    + " If none is left, one has left a saved session behind: run 'tpm2_flushcontext --saved-session', or restart the machine";
 
     static final String DISABLED =
             "Its owner or endorsement hierarchy is disabled. Enable both in the machine's firmware, and restart the machine";
@@ -80,11 +80,13 @@ final class TpmException extends IOException {
                         + " 'tpm2_dictionarylockout --clear-lockout'";
             case TPM_RC_NV_SPACE ->
                 "Its memory is full. Delete an unused USIG with 'kv usig remove', or list other indices and keys with"
-                        + " 'tpm2_getcap handles-nv-index' and 'tpm2_getcap handles-persistent', and delete unused ones";
+                        + " 'tpm2_getcap handles-nv-index' and 'tpm2_getcap handles-persistent', and delete unused ones."
+                        + " The counter 'orderly' also needs the TPM's scarce RAM: if that is full, use '--counter durable'";
             case TPM_RC_NV_DEFINED -> "Another program took the same handle at the same time. Try again";
             case TPM_RC_OBJECT_MEMORY, TPM_RC_SESSION_MEMORY, TPM_RC_MEMORY, TPM_RC_SESSION_HANDLES -> BUSY;
             case TPM_RC_NV_RATE ->
-                "It limits its writes to prevent wear. Lower maxUisPerSecond in usigSettings, and try again later";
+                "It limits its writes to prevent wear. Try again later. If it recurs, lower the rate with"
+                        + " 'kv protocol DIR minbft --usig-setting maxUisPerSecond=RATE'";
             case TPM_RC_YIELDED, TPM_RC_TESTING, TPM_RC_RETRY, TPM_RC_NV_UNAVAILABLE -> "It is busy. Try again later";
             case TPM_RC_INITIALIZE ->
                 "It has not been started. Run 'tpm2_startup --clear', or start swtpm with '--flags not-need-init,startup-clear'";

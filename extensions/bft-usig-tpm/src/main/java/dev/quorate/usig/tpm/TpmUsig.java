@@ -2,10 +2,13 @@ package dev.quorate.usig.tpm;
 
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.DirectoryLock;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigBudget;
+import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigStateException;
@@ -32,23 +35,33 @@ final class TpmUsig implements Usig {
     private final Path directory;
     private final Path device;
     private final State state;
-    private final Duration interval;
+
     private final DirectoryLock lock;
     private final Certifier certifier;
 
     private volatile Journal journal;
+    private volatile Budget budget;
+
+    /** Set before {@link #close} waits for the monitor, which a throttled identifier holds. */
+    private volatile boolean isClosing;
+
     private long nextStart = System.nanoTime();
     private boolean isStopped;
 
-    private TpmUsig(Tpms tpms, Path directory, State state, Duration interval, DirectoryLock lock) throws IOException {
+    private TpmUsig(Tpms tpms, Path directory, State state, Settings settings, DirectoryLock lock) throws IOException {
         this.tpms = tpms;
         this.directory = directory;
         this.state = state;
-        this.interval = interval;
+
         this.lock = lock;
         device = DeviceFile.read(directory);
         certifier = new Certifier(state.identity(), state.keyHandle());
         journal = Journal.read(directory, state.identity());
+        budget = Budget.read(directory, settings, System.currentTimeMillis(), nowMillis());
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Checks the TPM against the directory and the replica's log. On success, the USIG owns the lock. */
@@ -62,7 +75,7 @@ final class TpmUsig implements Usig {
                     "the USIG in " + directory + " was made with the counter '" + made + "'. Set counter: \"" + made
                             + "\" in usigSettings, or make a new USIG");
         }
-        TpmUsig usig = new TpmUsig(tpms, directory, state, settings.interval(), lock);
+        TpmUsig usig = new TpmUsig(tpms, directory, state, settings, lock);
         try (Tpm tpm = tpms.connect(usig.device)) {
             usig.requireObjects(tpm);
             usig.certifier.rehearse(tpm);
@@ -135,10 +148,15 @@ final class TpmUsig implements Usig {
             throw new IllegalStateException(maxUnconfirmed() + " identifiers are unconfirmed");
         }
         isStopped = true; // Until this call succeeds.
-        nextStart = System.nanoTime() + interval.toNanos();
+        inspect();
+        nextStart = System.nanoTime() + expectedUiTime().toNanos();
+        // Paid first, so that a replica that keeps crashing cannot wear the chip for free.
+        budget = budget.at(nowMillis()).spendOne();
+        budget.write(directory, System.currentTimeMillis());
         long counter = journal.last() + 1;
         IssuedUi issued;
         try (Tpm tpm = tpms.connect(device)) {
+            tpm.outlastThrottlingWhile(() -> !isClosing);
             // After TPM2_Clear, these handles may be another USIG's. One name is enough to notice that.
             if (!new Installer(tpm, directory)
                     .hasIndex(state.layout(), state.layout().counter())) {
@@ -148,21 +166,28 @@ final class TpmUsig implements Usig {
             issued = certifier.certify(tpm, counter, message);
         }
         append(issued);
+
         isStopped = false;
         return issued.ui();
     }
 
-    /** Waits for the rate limit. Closing ends the wait. */
+    /** Waits for the rate limit, and for the budget if its reserve is gone. Closing ends the wait. */
     private void awaitTurn() throws InterruptedIOException {
         try {
-            while (!isStopped && nextStart - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, nextStart - System.nanoTime());
+            for (long nanos = nanosToTurn(); !isStopped && nanos > 0; nanos = nanosToTurn()) {
+                TimeUnit.NANOSECONDS.timedWait(this, nanos);
             }
         } catch (InterruptedException e) {
             isStopped = true;
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for maxUisPerSecond");
+            throw new InterruptedIOException("interrupted while waiting for maxUisPerSecond or the budget");
         }
+    }
+
+    private long nanosToTurn() {
+        return Math.max(
+                nextStart - System.nanoTime(),
+                TimeUnit.MILLISECONDS.toNanos(budget.at(nowMillis()).waitMillis()));
     }
 
     private synchronized void append(IssuedUi issued) throws IOException {
@@ -209,7 +234,28 @@ final class TpmUsig implements Usig {
 
     @Override
     public Duration expectedUiTime() {
-        return interval;
+        return budget.settings().interval();
+    }
+
+    @Override
+    public Optional<UsigBudget> budget() {
+        return Optional.of(budget.at(nowMillis()).inWholeUis());
+    }
+
+    @Override
+    public synchronized void reconfigure(UsigContext context) throws IOException {
+        budget = budget.at(nowMillis()).with(Settings.of(context));
+        budget.write(directory, System.currentTimeMillis());
+    }
+
+    @Override
+    public void inspect() throws IOException {
+        Path file = directory.resolve(State.FILE.name());
+        if (!PrivateFiles.exists(file)) {
+            throw new UsigStateException(
+                    Reason.NOT_INITIALISED,
+                    file + " was deleted or unmounted while its USIG was open. " + State.FILE.remedy());
+        }
     }
 
     /** An estimate from how far the counter has moved since it was defined, over all epochs. */
@@ -221,9 +267,12 @@ final class TpmUsig implements Usig {
     }
 
     @Override
-    public synchronized void close() throws IOException {
-        isStopped = true;
-        notifyAll();
-        lock.close();
+    public void close() throws IOException {
+        isClosing = true;
+        synchronized (this) {
+            isStopped = true;
+            notifyAll();
+            lock.close();
+        }
     }
 }

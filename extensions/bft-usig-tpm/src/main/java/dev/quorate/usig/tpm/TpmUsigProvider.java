@@ -13,6 +13,7 @@ import dev.quorate.usig.UsigStateException.Reason;
 import dev.quorate.usig.UsigVerifier;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +21,7 @@ import java.util.Optional;
  * The USIG {@code tpm}. The file {@code device} in a USIG's directory names its TPM. If that file is missing, {@link #init} and
  * {@link #renew} write it from the environment variable {@code QUORATE_TPM}, or else name {@code /dev/tpmrm0}.
  *
- * <p>The settings are {@code counter}, which is {@code durable} or {@code orderly}, and {@code maxUisPerSecond}.
+ * <p>docs/configuration.md lists the settings: the kind of counter, and the budget that limits wear.
  */
 public final class TpmUsigProvider implements UsigProvider {
     static final String NAME = "tpm";
@@ -129,6 +130,22 @@ public final class TpmUsigProvider implements UsigProvider {
     }
 
     @Override
+    public List<String> changeableSettings() {
+        return Settings.CHANGEABLE;
+    }
+
+    @Override
+    public List<String> describe(UsigContext context) throws IOException {
+        List<String> lines = new ArrayList<>();
+        if (DeviceFile.exists(context.directory())) {
+            lines.add("The USIG is in the TPM at " + DeviceFile.read(context.directory())
+                    + ". The environment variable " + DeviceFile.VARIABLE + " chooses the TPM of a new USIG.");
+        }
+        lines.addAll(Settings.of(context).describe());
+        return lines;
+    }
+
+    @Override
     public Optional<UsigEnrolment> enrolment() {
         return Optional.of(new TpmEnrolment(tpms));
     }
@@ -146,6 +163,8 @@ public final class TpmUsigProvider implements UsigProvider {
             Optional<State> state = State.read(directory);
             List<String> lines = state.isPresent() ? new Installer(tpm, directory).delete(state.get()) : List.of();
             Journal.FILE.delete(directory);
+            Budget.FILE.delete(directory);
+            Endorsement.FILE.delete(directory);
             State.FILE.delete(directory);
             return lines.isEmpty() ? List.of("The TPM at " + tpm.device() + " holds nothing of this USIG.") : lines;
         }

@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -73,6 +74,18 @@ class EkCertificateTest {
         for (Maker.Change change : changes) {
             assertRefused(Maker.evidence(maker.certify(ek, change), maker.intermediate), NOW, "is not that of a TPM's");
         }
+    }
+
+    @Test
+    void aCertificateThatNamesNoMakerIsRefusedWithThatReason() throws Exception {
+        X509Certificate nameless = maker.certify(
+                ek,
+                its -> its.replaceExtension(
+                        Extension.subjectAlternativeName,
+                        true,
+                        new GeneralNames(new GeneralName(new X500Name("CN=Machine")))));
+
+        assertRefused(Maker.evidence(nameless, maker.intermediate), NOW, "no alternative name states a TPM's maker");
     }
 
     @Test

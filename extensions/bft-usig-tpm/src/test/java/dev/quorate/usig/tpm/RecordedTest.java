@@ -163,7 +163,8 @@ class RecordedTest {
 
     @Test
     void theDefaultsAreThoseOfTheDocumentation() {
-        assertThat(Settings.of(new UsigContext(folder))).isEqualTo(new Settings(Mode.DURABLE, Duration.ofMillis(100)));
+        assertThat(Settings.of(new UsigContext(folder)))
+                .isEqualTo(new Settings(Mode.DURABLE, Duration.ofMillis(100), 500_000, 5, 5000));
         assertThat(DeviceFile.fallback(Map.of())).hasToString("/dev/tpmrm0");
     }
 

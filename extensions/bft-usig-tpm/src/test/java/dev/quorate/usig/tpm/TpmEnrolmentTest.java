@@ -9,6 +9,7 @@ import static dev.quorate.usig.tpm.Spec.TPM_HT_TRANSIENT;
 import static dev.quorate.usig.tpm.Spec.TPM_RH_ENDORSEMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -20,6 +21,7 @@ import dev.quorate.usig.UsigEnrolment.Challenge;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyFactory;
 import java.security.PublicKey;
@@ -230,5 +232,37 @@ class TpmEnrolmentTest {
         assertThat(enrolment.device(enrolment.evidence(context)))
                 .isEqualTo(enrolment.device(Maker.evidence(new Maker().certify(ek))))
                 .isNotEqualTo(enrolment.device(Maker.evidence(maker.certify(softwareKey()))));
+    }
+
+    @Test
+    void aCertificateFromTheMakersServerEnrolsOnlyItsOwnTpm() throws Exception {
+        PublicKey ek;
+        try (Tpm tpm = Tpms.ofThisMachine().connect(swtpm.socket())) {
+            Commands.Primary made = Commands.createPrimary(
+                    tpm,
+                    TPM_RH_ENDORSEMENT,
+                    EkType.ECC_P256.template(Bytes.EMPTY).toArray());
+            ek = publicKey(EkType.ECC_P256, Bytes.wrap(made.publicArea().rest()));
+        }
+        assertThatThrownBy(() -> enrolment.useCertificates(context, List.of(maker.certify(softwareKey()))))
+                .hasMessageContaining("not that of the endorsement key");
+        assertThat(enrolment.evidence(context)).isEqualTo(Bytes.EMPTY);
+
+        enrolment.useCertificates(context, List.of(maker.certify(ek), maker.intermediate));
+
+        UsigEnrolment.Challenge challenge =
+                enrolment.challenge(identity, enrolment.evidence(context), CARD, List.of(maker.root), List.of());
+        assertThat(enrolment.answer(context, identity, CARD, challenge.message()))
+                .isEqualTo(challenge.expectedAnswer());
+    }
+
+    @Test
+    void evidenceInAFileOfVersion1IsStillRead() throws IOException {
+        Files.copy(
+                Path.of("src/test/resources/format-1/tpm-evidence"),
+                context.directory().resolve("tpm-evidence"));
+
+        assertThat(EkCertificate.of(enrolment.evidence(context)).intermediates())
+                .isEmpty();
     }
 }

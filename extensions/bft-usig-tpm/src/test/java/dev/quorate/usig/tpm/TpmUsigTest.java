@@ -7,6 +7,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.testing.Patience;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigBudget;
 import dev.quorate.usig.UsigContext;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -64,6 +65,64 @@ class TpmUsigTest extends OnSwtpm {
     }
 
     @Test
+    void theBudgetOutlastsRestartsAndRejoinsAndFollowsTheSettings() throws IOException {
+        UsigContext context =
+                new UsigContext(folder.resolve("a"), Map.of("enduranceWrites", "10000", "burstUis", "40"));
+        provider.init(context, 0);
+        certify(context);
+        provider.renew(context, 1);
+
+        try (Usig usig = open(context)) {
+            assertThat(usig.budget().orElseThrow().left()).isEqualTo(39);
+            usig.reconfigure(new UsigContext(context.directory(), Map.of("burstUis", "100", "maxUisPerSecond", "2")));
+
+            assertThat(usig.budget()).hasValue(new UsigBudget(99, 100, Settings.RESERVE));
+            assertThat(usig.expectedUiTime()).hasMillis(500);
+        }
+        assertThat(provider.describe(context).get(0)).contains(swtpm.socket().toString());
+    }
+
+    @Test
+    void withoutAReserveNothingIsWrittenToTheTpm() throws Exception {
+        UsigContext context = new UsigContext(folder.resolve("a"), Map.of("enduranceWrites", "10000"));
+        provider.init(context, 0);
+        new Budget(Settings.of(context), -Settings.RESERVE, 0).write(context.directory(), System.currentTimeMillis());
+        Usig usig = open(context);
+        wiring.takeSent();
+        FutureTask<UniqueIdentifier> ui = new FutureTask<>(() -> usig.createUi(MESSAGE));
+        Thread caller = new Thread(ui);
+        caller.start();
+
+        Patience.eventually().until(() -> caller.getState() == Thread.State.TIMED_WAITING || ui.isDone());
+        usig.close();
+
+        assertThatThrownBy(ui::get).hasCauseInstanceOf(IOException.class);
+        assertThat(wiring.takeSent()).isEmpty();
+    }
+
+    @Test
+    void aTpmThatThrottlesIsWaitedForBeyondAllPatience() throws IOException {
+        provider.init(context("a"), 0);
+        provider = wiring.provider(Duration.ZERO);
+        wiring.throttle(3);
+
+        assertThat(certify(context("a"))).isEqualTo(1);
+    }
+
+    @Test
+    void aUsigWhoseStateIsDeletedStopsBeforeItsCounterMoves() throws IOException {
+        provider.init(context("a"), 0);
+        try (Usig usig = open(context("a"))) {
+            State.FILE.delete(context("a").directory());
+            wiring.takeSent();
+
+            assertThatThrownBy(usig::inspect).hasMessageContaining("was deleted");
+            assertThatThrownBy(() -> usig.createUi(MESSAGE)).hasMessageContaining("was deleted");
+            assertThat(wiring.takeSent()).isEmpty();
+        }
+    }
+
+    @Test
     void theRateIsLimited() throws IOException {
         UsigContext context = new UsigContext(folder.resolve("a"), Map.of("maxUisPerSecond", "12.5"));
         provider.init(context, 0);
@@ -108,7 +167,8 @@ class TpmUsigTest extends OnSwtpm {
         wiring.actAsDevice();
         provider = wiring.provider(Duration.ofMillis(20));
 
-        assertThatThrownBy(() -> certify(context("a"))).hasMessageContainingAll("other sessions", "fuser");
+        assertThatThrownBy(() -> certify(context("a")))
+                .hasMessageContainingAll("other sessions", "fuser", "tpm2_flushcontext --saved-session");
 
         try (Tpm tpm = wiring.tpm()) {
             assertThat(tpm.handles(Spec.TPM_HT_LOADED_SESSION)).containsExactly(foreign);

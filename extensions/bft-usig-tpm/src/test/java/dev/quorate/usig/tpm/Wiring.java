@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,6 +17,7 @@ final class Wiring implements Connection.Factory {
     private final Path socket;
     private final List<Integer> sent = Collections.synchronizedList(new ArrayList<>());
     private final AtomicLong stepsLeft = new AtomicLong(Long.MAX_VALUE);
+    private final AtomicLong throttled = new AtomicLong();
     private volatile boolean isExclusive = true;
 
     Wiring(Path socket) {
@@ -39,6 +41,11 @@ final class Wiring implements Connection.Factory {
     /** Sending a command is one step, and receiving its answer is another. */
     void cutOffAfter(long steps) {
         stepsLeft.set(steps);
+    }
+
+    /** The next increments are answered with TPM_RC_NV_RATE. */
+    void throttle(int times) {
+        throttled.set(times);
     }
 
     void mend() {
@@ -68,6 +75,10 @@ final class Wiring implements Connection.Factory {
             public byte[] transmit(byte[] command) throws IOException {
                 step();
                 sent.add(ByteBuffer.wrap(command).getInt(6));
+                if (ByteBuffer.wrap(command).getInt(6) == Command.NV_INCREMENT.code()
+                        && throttled.getAndDecrement() > 0) {
+                    return HexFormat.of().parseHex("80010000000a00000920");
+                }
                 byte[] answer = real.transmit(command);
                 step();
                 return answer;

@@ -22,8 +22,8 @@ final class SoftwareTpms {
     /** The name of the provider that needs them. */
     static final String PROVIDER = "tpm";
 
-    /** A software TPM does not wear out, so the default rate would only slow a demo down. */
-    static final Map<String, String> SETTINGS = Map.of("maxUisPerSecond", "1000");
+    /** A software TPM does not wear out, so the default rate and budget would only slow a demo down. */
+    static final Map<String, String> SETTINGS = Map.of("maxUisPerSecond", "1000", "enduranceWrites", "1000000000000");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 10;
