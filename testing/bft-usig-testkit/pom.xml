@@ -40,5 +40,16 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The guide's example runs in a cluster. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-transport</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

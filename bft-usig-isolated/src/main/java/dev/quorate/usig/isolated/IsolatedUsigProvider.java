@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -47,11 +48,20 @@ public final class IsolatedUsigProvider implements UsigProvider {
         return renamed(inner.init(inner(context), epoch), NAME);
     }
 
+    /** Only the USIG's process makes the new key. A key that the replica's process has seen would protect against nothing. */
     @Override
     public UsigIdentity renew(UsigContext context, long epoch) throws IOException {
         inner(context);
         try (IsolatedUsig usig = connect(context)) {
             return usig.renew(epoch);
+        }
+    }
+
+    /** Like {@link #init}, this works on the directory if no process serves it and the settings name no other place. */
+    @Override
+    public UsigIdentity renewForChange(UsigContext context, long epoch) throws IOException {
+        try {
+            return renew(context, epoch);
         } catch (UsigStateException e) {
             boolean isHere = !context.settings().containsKey(SOCKET);
             if (e.reason() == Reason.UNREACHABLE && isHere) {
@@ -136,7 +146,10 @@ public final class IsolatedUsigProvider implements UsigProvider {
             throw new UsigStateException(
                     Reason.UNREACHABLE,
                     "no USIG process can be reached on " + socket + " (" + e.getMessage()
-                            + "). Start it first: java -jar usig-isolated.jar serve " + directory);
+                            + "). Start it first: java -jar usig-isolated.jar serve " + directory
+                            + (Files.isDirectory(directory)
+                                    ? ""
+                                    : ". If that directory is lost, see \"A lost isolated USIG\" in docs/guides/changing.md"));
         }
     }
 

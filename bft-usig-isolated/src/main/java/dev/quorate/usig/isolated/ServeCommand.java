@@ -20,6 +20,8 @@ import picocli.CommandLine.Spec;
             "One client at a time; killed and started again at any instant, it goes on where it was."
         })
 final class ServeCommand implements Callable<Integer> {
+    private static final long INSPECTION_MILLIS = 1000;
+
     @Spec
     private CommandSpec spec;
 
@@ -60,8 +62,26 @@ final class ServeCommand implements Callable<Integer> {
             exitAtEndOfInput();
         }
         spec.commandLine().getOut().println(ready);
+        keepInspecting(server);
         server.run();
         return 0;
+    }
+
+    /** An idle USIG writes nothing, and so would not notice that its directory is gone. */
+    private static void keepInspecting(UsigServer server) {
+        Thread watch = new Thread(
+                () -> {
+                    try {
+                        while (server.inspect()) {
+                            Thread.sleep(INSPECTION_MILLIS);
+                        }
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "usig-files");
+        watch.setDaemon(true);
+        watch.start();
     }
 
     private static void stop(UsigServer server) {

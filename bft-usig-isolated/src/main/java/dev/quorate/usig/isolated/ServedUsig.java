@@ -6,11 +6,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The USIG of this process, which begins a new epoch when its replica has lost its memory. For one thread at a time. */
+/** The USIG of this process, which begins a new epoch when its replica has lost its memory. For one thread at a time, except {@link #inspect}. */
 final class ServedUsig implements Closeable {
     private final IsolatedUsigProvider provider = new IsolatedUsigProvider();
     private final Path directory;
-    private Usig usig;
+    private volatile Usig usig;
 
     ServedUsig(Path directory) throws IOException {
         this.directory = directory;
@@ -28,7 +28,7 @@ final class ServedUsig implements Closeable {
      *
      * @throws IllegalArgumentException if that epoch has begun already
      */
-    void renew(long epoch) throws IOException {
+    synchronized void renew(long epoch) throws IOException {
         long current = usig.identity().epoch();
         if (epoch <= current) {
             throw new IllegalArgumentException(
@@ -37,6 +37,11 @@ final class ServedUsig implements Closeable {
         usig.close();
         provider.renewHere(new UsigContext(directory), epoch);
         usig = provider.openInner(directory);
+    }
+
+    /** Throws if the directory's state is gone. */
+    synchronized void inspect() throws IOException {
+        usig.inspect();
     }
 
     @Override

@@ -121,6 +121,17 @@ final class UsigServer implements Closeable {
         }
     }
 
+    /** Ends {@link #run} if the USIG's files are gone. Returns whether they are still there. */
+    boolean inspect() {
+        try {
+            usig.inspect();
+            return true;
+        } catch (IOException e) {
+            fail(e);
+            return false;
+        }
+    }
+
     /** Whether the USIG itself failed. */
     synchronized boolean hasFailed() {
         return failure != null;

@@ -258,4 +258,13 @@ class ServerTest {
         Main.run(both, both, args);
         return printed.toString();
     }
+
+    @Test
+    void anIdleProcessEndsWhenItsStateIsDeleted() throws Exception {
+        UsigProcess process = UsigProcess.serve(context.directory());
+
+        Files.delete(context.directory().resolve("usig.state"));
+
+        assertThat(process.awaitEnd()).isEqualTo(1);
+    }
 }

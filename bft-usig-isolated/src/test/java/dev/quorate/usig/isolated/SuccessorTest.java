@@ -8,6 +8,7 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.software.Ed25519UsigProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -155,5 +156,17 @@ class SuccessorTest {
         UsigIdentity own = of("own", 1);
         assertThatThrownBy(() -> provider.verifier(context, with(own, 1, own.key(), renewed.attestation())))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aReplicaNeverMakesTheKeyItselfButAnOperatorsCommandMay() throws IOException {
+        UsigContext lost = new UsigContext(folder.resolve("lost"));
+
+        assertThatThrownBy(() -> UsigProvider.renewOrInit(provider, context, 1)).hasMessageContaining("Start it first");
+        assertThatThrownBy(() -> UsigProvider.renewOrInit(provider, lost, 1))
+                .hasMessageContaining("A lost isolated USIG");
+
+        assertThat(lost.directory()).doesNotExist();
+        assertThat(mayFollow(first, provider.renewForChange(context, 1))).isTrue();
     }
 }

@@ -54,20 +54,21 @@ final class UsigProcess {
     /** SIGKILL; returns when it is gone. */
     void kill() throws InterruptedException {
         process.destroyForcibly();
-        end();
+        awaitEnd();
     }
 
     /** SIGTERM; returns its exit code. */
     int terminate() throws InterruptedException {
         process.destroy();
-        return end();
+        return awaitEnd();
     }
 
     boolean isAlive() {
         return process.isAlive();
     }
 
-    private int end() throws InterruptedException {
+    /** Returns its exit code. */
+    int awaitEnd() throws InterruptedException {
         process.waitFor();
         return process.exitValue();
     }

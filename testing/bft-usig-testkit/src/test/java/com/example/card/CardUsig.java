@@ -2,6 +2,7 @@ package com.example.card;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.DirectoryLock;
 import dev.quorate.crypto.Signer;
 import dev.quorate.usig.CertifiedBytes;
 import dev.quorate.usig.IssuedUi;
@@ -10,69 +11,74 @@ import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 
-/** A USIG that forgets its key and its counter when it is closed. */
+/** An open card. Its counter survives a crash. */
 final class CardUsig implements Usig {
-    private static final int MAX_UNCONFIRMED = 1024;
+    private static final int MAX_UNCONFIRMED = 16;
 
+    private final Path directory;
+    private final DirectoryLock lock;
     private final UsigIdentity identity;
     private final Signer signer;
-    private final Runnable whenClosed;
-    private final TreeMap<Long, IssuedUi> unconfirmed = new TreeMap<>();
-    private long last;
-    private long confirmed;
-    private boolean closed;
 
-    CardUsig(long epoch, Signer signer, Runnable whenClosed) {
-        this.identity = new UsigIdentity(
-                CardUsigProvider.NAME, epoch, signer.publicKey().encoded(), Bytes.EMPTY);
-        this.signer = signer;
-        this.whenClosed = whenClosed;
+    private Card card;
+    private boolean isStopped;
+
+    CardUsig(Path directory, Card card, DirectoryLock lock) throws IOException {
+        this.directory = directory;
+        this.card = card;
+        this.lock = lock;
+        this.identity = card.identity();
+        this.signer = card.signer();
     }
 
     @Override
     public synchronized UniqueIdentifier createUi(Digest message) throws IOException {
-        if (closed) {
-            throw new IOException("the card is closed");
+        if (isStopped) {
+            throw new IOException("the card is closed, or has failed");
         }
-        if (unconfirmed.size() == MAX_UNCONFIRMED) {
+        if (card.unconfirmed().size() == MAX_UNCONFIRMED) {
             throw new IllegalStateException(MAX_UNCONFIRMED + " identifiers are unconfirmed");
         }
-        long counter = last + 1;
+        Card next = card.with(message);
+        isStopped = true; // If the write fails, nobody knows whether the counter has moved.
+        next.write(directory);
+        isStopped = false;
+        card = next;
+        return certify(card.last(), message);
+    }
+
+    private UniqueIdentifier certify(long counter, Digest message) {
         byte[] certificate = signer.sign(CertifiedBytes.of(identity.epoch(), counter, message));
-        UniqueIdentifier ui = new UniqueIdentifier(identity.epoch(), counter, Bytes.wrap(certificate));
-        unconfirmed.put(counter, new IssuedUi(message, ui));
-        last = counter;
-        return ui;
+        return new UniqueIdentifier(identity.epoch(), counter, Bytes.wrap(certificate));
     }
 
     @Override
     public synchronized List<IssuedUi> certificatesAfter(long counter) {
-        if (counter < confirmed || counter > last) {
-            throw new IllegalArgumentException("there is " + confirmed + " to " + last + ", not " + counter);
+        List<IssuedUi> issued = new ArrayList<>();
+        for (Digest message : card.after(counter).unconfirmed()) {
+            issued.add(new IssuedUi(message, certify(counter + issued.size() + 1, message)));
         }
-        return List.copyOf(unconfirmed.tailMap(counter, false).values());
+        return issued;
     }
 
+    /** The confirmation reaches the card with the next identifier. */
     @Override
     public synchronized void confirm(long counter) {
-        if (counter > last) {
-            throw new IllegalArgumentException("the last counter is " + last + ", not " + counter);
-        }
-        unconfirmed.headMap(counter, true).clear();
-        confirmed = Math.max(confirmed, counter);
+        card = card.after(Math.max(counter, card.confirmed()));
     }
 
     @Override
     public synchronized long lastCounter() {
-        return last;
+        return card.last();
     }
 
     @Override
     public synchronized long lastConfirmed() {
-        return confirmed;
+        return card.confirmed();
     }
 
     @Override
@@ -87,14 +93,12 @@ final class CardUsig implements Usig {
 
     @Override
     public UsigDurability durability() {
-        return UsigDurability.VOLATILE;
+        return UsigDurability.DURABLE;
     }
 
     @Override
-    public synchronized void close() {
-        if (!closed) {
-            closed = true;
-            whenClosed.run();
-        }
+    public synchronized void close() throws IOException {
+        isStopped = true;
+        lock.close();
     }
 }

@@ -1,12 +1,11 @@
 package com.example.card;
 
+import dev.quorate.crypto.DirectoryLock;
 import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.PrivateKey;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
-import dev.quorate.crypto.Signer;
 import dev.quorate.usig.CertifiedBytes;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
@@ -18,19 +17,14 @@ import dev.quorate.usig.UsigStateException.Reason;
 import dev.quorate.usig.UsigVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 public final class CardUsigProvider implements UsigProvider {
     static final String NAME = "card";
 
-    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
-
-    private final SignatureScheme scheme = SignatureScheme.named(SignatureScheme.DEFAULT);
+    private final SignatureScheme scheme = Card.SCHEME;
 
     @Override
     public String name() {
@@ -40,62 +34,60 @@ public final class CardUsigProvider implements UsigProvider {
     @Override
     public UsigIdentity init(UsigContext context, long epoch) throws IOException {
         context.requireKnown(NAME, List.of());
-        Files.createDirectories(context.directory());
-        if (Files.exists(epochFile(context))) {
-            throw new UsigStateException(
-                    Reason.ALREADY_INITIALISED, "there is a card in " + context.directory() + " already");
+        PrivateFiles.createDirectory(context.directory());
+        DirectoryLock lock = lock(context);
+        try (lock) {
+            if (Files.exists(Card.file(context.directory()))) {
+                throw new UsigStateException(
+                        Reason.ALREADY_INITIALISED, "there is a card in " + context.directory() + " already");
+            }
+            return begin(context, epoch);
         }
-        return begin(context, epoch);
     }
 
     @Override
     public UsigIdentity renew(UsigContext context, long epoch) throws IOException {
-        context.requireKnown(NAME, List.of());
-        take(context);
-        try {
-            if (epoch <= readEpoch(context)) {
-                throw new IllegalArgumentException("the card has reached epoch " + epoch + " already");
+        requireCard(context);
+        DirectoryLock lock = lock(context);
+        try (lock) {
+            try {
+                if (epoch <= Card.read(context.directory()).epoch()) {
+                    throw new IllegalArgumentException("the card has reached epoch " + epoch + " already");
+                }
+            } catch (UsigStateException damaged) {
+                // A new epoch is the remedy for that.
             }
             return begin(context, epoch);
-        } finally {
-            OPEN.remove(context.directory());
         }
     }
 
-    /** A key in a file until the epoch is opened: the others have to know it before. */
     private UsigIdentity begin(UsigContext context, long epoch) throws IOException {
-        PrivateKey key = scheme.generate(new SecureRandom());
-        Files.deleteIfExists(keyFile(context));
-        KeyFiles.write(keyFile(context), key);
-        Files.writeString(epochFile(context), Long.toString(epoch));
-        return new CardUsig(epoch, signer(key), () -> {}).identity();
+        Card card = new Card(epoch, scheme.generate(new SecureRandom()), 0, List.of());
+        card.write(context.directory());
+        return card.identity();
     }
 
     @Override
     public Usig open(UsigContext context, Optional<KnownCounter> known) throws IOException {
-        context.requireKnown(NAME, List.of());
-        take(context);
+        requireCard(context);
+        DirectoryLock lock = lock(context);
         try {
-            long epoch = readEpoch(context);
-            boolean fresh = Files.exists(keyFile(context));
-            boolean rolledBack = known.isPresent()
-                    && (known.get().epoch() > epoch
-                            || (fresh
-                                    && known.get().epoch() == epoch
-                                    && known.get().counter() > 0));
-            if (rolledBack) {
+            Card card = Card.read(context.directory());
+            if (known.filter(log -> isAhead(log, card)).isPresent()) {
                 throw new UsigStateException(
-                        Reason.ROLLED_BACK, context.directory() + " is older than the replica's log: renew the card");
+                        Reason.ROLLED_BACK,
+                        context.directory()
+                                + " is older than the replica's log. Move the replica's store away, and it rejoins");
             }
-            PrivateKey key = fresh ? readKey(context) : scheme.generate(new SecureRandom());
-            // An epoch is used up before its first counter exists, whatever happens afterwards.
-            Files.writeString(epochFile(context), Long.toString(fresh ? epoch : epoch + 1));
-            Files.deleteIfExists(keyFile(context));
-            return new CardUsig(fresh ? epoch : epoch + 1, signer(key), () -> OPEN.remove(context.directory()));
+            return new CardUsig(context.directory(), card, lock);
         } catch (IOException | RuntimeException e) {
-            OPEN.remove(context.directory());
+            lock.close();
             throw e;
         }
+    }
+
+    private static boolean isAhead(KnownCounter log, Card card) {
+        return log.epoch() > card.epoch() || (log.epoch() == card.epoch() && log.counter() > card.last());
     }
 
     @Override
@@ -114,44 +106,19 @@ public final class CardUsigProvider implements UsigProvider {
         }
     }
 
-    private static void take(UsigContext context) throws UsigStateException {
-        if (!OPEN.add(context.directory())) {
-            throw new UsigStateException(Reason.IN_USE, "the card in " + context.directory() + " is open already");
-        }
-    }
-
-    private static long readEpoch(UsigContext context) throws IOException {
-        if (!Files.exists(epochFile(context))) {
+    /** A replica that has lost its disk gets this refusal from {@link #renew}, and then calls {@link #init}. */
+    private static void requireCard(UsigContext context) throws UsigStateException {
+        context.requireKnown(NAME, List.of());
+        if (!Files.exists(Card.file(context.directory()))) {
             throw new UsigStateException(Reason.NOT_INITIALISED, "there is no card in " + context.directory());
         }
-        try {
-            return Long.parseLong(Files.readString(epochFile(context)));
-        } catch (NumberFormatException e) {
-            throw new UsigStateException(Reason.CORRUPT, epochFile(context) + " is damaged: renew the card");
-        }
     }
 
-    private static PrivateKey readKey(UsigContext context) throws IOException {
-        try {
-            return KeyFiles.read(keyFile(context));
-        } catch (InvalidKeyException e) {
-            throw new UsigStateException(Reason.CORRUPT, e.getMessage() + ": renew the card");
-        }
-    }
-
-    private Signer signer(PrivateKey key) throws IOException {
-        try {
-            return scheme.signer(key);
-        } catch (InvalidKeyException e) {
-            throw new IOException("a key of this scheme that it does not accept: " + e.getMessage(), e);
-        }
-    }
-
-    private static Path epochFile(UsigContext context) {
-        return context.directory().resolve("epoch");
-    }
-
-    private static Path keyFile(UsigContext context) {
-        return context.directory().resolve("first.key");
+    private static DirectoryLock lock(UsigContext context) throws IOException {
+        return DirectoryLock.take(
+                context.directory(),
+                "lock",
+                holder -> new UsigStateException(
+                        Reason.IN_USE, holder + " has the card in " + context.directory() + " open"));
     }
 }

@@ -40,6 +40,7 @@ public interface CounterContract extends HasWorkbench {
         Usig usig = bench().open(context);
         UsigVerifier verifier = bench().verifier(context, usig.identity());
         UniqueIdentifier first = usig.createUi(message(7));
+        usig.confirm(1);
         UniqueIdentifier second = usig.createUi(message(7));
         assertThat(List.of(first.counter(), second.counter())).containsExactly(1L, 2L);
         assertThat(verifier.verify(message(7), first)).isTrue();
@@ -59,37 +60,47 @@ public interface CounterContract extends HasWorkbench {
     default void whatIsNotConfirmedIsGivenOutAgain() throws Exception {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
-        List<IssuedUi> created = Workbench.create(usig, 10);
-        assertSame(context, usig, usig.certificatesAfter(0), created);
-        assertSame(context, usig, usig.certificatesAfter(7), created.subList(7, 10));
-        assertThat(usig.certificatesAfter(10)).isEmpty();
-        usig.confirm(4);
-        assertSame(context, usig, usig.certificatesAfter(4), created.subList(4, 10));
-        assertThat(usig.lastCounter()).isEqualTo(10);
+        int last = Math.min(10, usig.maxUnconfirmed());
+        List<IssuedUi> created = Workbench.create(usig, last);
+
+        for (int after : new int[] {0, last * 2 / 3, last}) {
+            assertSame(context, usig, usig.certificatesAfter(after), created.subList(after, last));
+        }
+
+        usig.confirm(last / 2);
+        assertSame(context, usig, usig.certificatesAfter(last / 2), created.subList(last / 2, last));
+        assertThat(usig.lastCounter()).isEqualTo(last);
     }
 
     @Test
     default void whatWasConfirmedMayNotBeAskedFor() throws Exception {
         Usig usig = bench().open(bench().usig());
-        Workbench.create(usig, 10);
+        int last = Math.min(10, usig.maxUnconfirmed());
+        int confirmed = (last + 1) / 2;
+        Workbench.create(usig, last);
         assertThat(usig.lastConfirmed()).isZero();
-        usig.confirm(4);
-        usig.confirm(2);
-        assertThat(usig.lastConfirmed()).isEqualTo(4);
-        assertThat(usig.certificatesAfter(4)).hasSize(6);
-        assertThatThrownBy(() -> usig.certificatesAfter(3)).isInstanceOf(IllegalArgumentException.class);
-        assertThat(Workbench.create(usig, 1).get(0).ui().counter()).isEqualTo(11);
+
+        usig.confirm(confirmed);
+        usig.confirm(confirmed - 1);
+
+        assertThat(usig.lastConfirmed()).isEqualTo(confirmed);
+        assertThat(usig.certificatesAfter(confirmed)).hasSize(last - confirmed);
+        assertThatThrownBy(() -> usig.certificatesAfter(confirmed - 1)).isInstanceOf(IllegalArgumentException.class);
+        assertThat(Workbench.create(usig, 1).get(0).ui().counter()).isEqualTo(last + 1);
     }
 
     @Test
     default void aCounterThatIsYetToComeIsRefused() throws Exception {
         Usig usig = bench().open(bench().usig());
-        Workbench.create(usig, 3);
-        assertThatThrownBy(() -> usig.confirm(4)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> usig.certificatesAfter(4)).isInstanceOf(IllegalArgumentException.class);
+        int last = Math.min(3, usig.maxUnconfirmed());
+        Workbench.create(usig, last);
+
+        assertThatThrownBy(() -> usig.confirm(last + 1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> usig.certificatesAfter(last + 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> usig.certificatesAfter(-1)).isInstanceOf(IllegalArgumentException.class);
-        assertThat(usig.certificatesAfter(0)).hasSize(3);
-        assertThat(Workbench.create(usig, 1).get(0).ui().counter()).isEqualTo(4);
+
+        assertThat(usig.certificatesAfter(0)).hasSize(last);
+        assertThat(Workbench.create(usig, 1).get(0).ui().counter()).isEqualTo(last + 1);
     }
 
     @Test
@@ -111,6 +122,7 @@ public interface CounterContract extends HasWorkbench {
     default void aClosedUsigGivesOutNothing() throws Exception {
         Usig usig = bench().open(bench().usig());
         Workbench.create(usig, 1);
+        usig.confirm(1);
         usig.close();
         usig.close();
         assertThatThrownBy(() -> usig.createUi(message(2))).isInstanceOf(IOException.class);

@@ -70,8 +70,9 @@ final class Trial {
         confirmAllButTheLast();
     }
 
+    /** A USIG that allows only one unconfirmed identifier needs the last one confirmed, too. */
     void confirmAllButTheLast() throws IOException {
-        while (unconfirmed.size() > 1) {
+        while (unconfirmed.size() > Math.min(1, usig.maxUnconfirmed() - 1)) {
             unconfirmed.remove(0);
             confirmed++;
         }
@@ -128,7 +129,11 @@ final class Trial {
                 assertNewEpoch();
                 return false;
             }
-            return assertSameEpoch(message);
+            boolean moved = assertSameEpoch(message);
+            if (Workbench.isFull(usig)) {
+                confirmAllButTheLast();
+            }
+            return moved;
         } catch (IOException | IllegalArgumentException | AssertionError e) {
             throw new AssertionError("after " + when + ": " + e.getMessage(), e);
         }

@@ -114,6 +114,14 @@ public final class Workbench {
         assumeTrue(contract.clearDevice(context), "override clearDevice to run this test");
     }
 
+    void afterDiskLoss(UsigContext context, UsigContext peer) throws Exception {
+        contract.afterDiskLoss(context, peer);
+    }
+
+    boolean rejoinsAfterDiskLoss() {
+        return contract.rejoinsAfterDiskLoss();
+    }
+
     boolean survivesPowerLoss() {
         return contract.survivesPowerLoss();
     }
@@ -146,15 +154,29 @@ public final class Workbench {
         return Digest.sha256(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
-    /** Creates identifiers for messages that are numbered like the counters, and confirms none. */
+    /** Creates identifiers for messages that are numbered like the counters. Confirms only what it must to make room. */
     static List<IssuedUi> create(Usig usig, int count) throws IOException {
         List<IssuedUi> created = new ArrayList<>();
         for (int i = 0; i < count; i++) {
+            if (isFull(usig)) {
+                usig.confirm(usig.lastCounter() - usig.maxUnconfirmed() + 1);
+            }
             Digest message = message(usig.lastCounter() + 1);
             UniqueIdentifier ui = usig.createUi(message);
             created.add(new IssuedUi(message, ui));
         }
         return created;
+    }
+
+    static boolean isFull(Usig usig) {
+        return usig.lastCounter() - usig.lastConfirmed() >= usig.maxUnconfirmed();
+    }
+
+    /** Confirms {@code counter}, and returns what is confirmed now. That is more if {@link #create} had to make room. */
+    static int confirm(Usig usig, long counter) throws IOException {
+        long confirmed = Math.max(counter, usig.lastCounter() - usig.maxUnconfirmed());
+        usig.confirm(confirmed);
+        return Math.toIntExact(confirmed);
     }
 
     /** A copy of a directory with all that is in it, as it is now. */

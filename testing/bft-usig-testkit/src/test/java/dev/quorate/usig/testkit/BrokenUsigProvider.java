@@ -88,6 +88,11 @@ public class BrokenUsigProvider implements UsigProvider {
         }
 
         @Override
+        public int maxUnconfirmed() {
+            return defect.maxUnconfirmed(sound);
+        }
+
+        @Override
         public boolean mayBlock() {
             return defect.mayBlock();
         }

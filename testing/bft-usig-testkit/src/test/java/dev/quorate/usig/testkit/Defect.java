@@ -54,6 +54,10 @@ class Defect {
         return sound.certificatesAfter(counter);
     }
 
+    int maxUnconfirmed(Usig sound) {
+        return sound.maxUnconfirmed();
+    }
+
     boolean mayBlock() {
         return true;
     }

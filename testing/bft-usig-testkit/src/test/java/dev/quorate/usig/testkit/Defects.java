@@ -43,6 +43,7 @@ final class Defects {
         all.putAll(counting());
         all.putAll(restarting());
         all.putAll(keeping());
+        all.putAll(rejoining());
         all.putAll(DeviceDefects.all());
         return all;
     }
@@ -307,6 +308,59 @@ final class Defects {
                         }
                     }
                 }));
+    }
+
+    private static Map<String, Defect> rejoining() {
+        return Map.of(
+                "aReplicaThatLostItsStoreRejoins",
+                        new Defect() {
+                            @Override
+                            boolean mayFollow(UsigIdentity before, UsigIdentity now) {
+                                return false;
+                            }
+                        },
+                "aReplicaThatLostItsDiskRejoins",
+                        new Defect() {
+                            @Override
+                            UsigIdentity renew(UsigProvider sound, UsigContext context, long epoch) throws IOException {
+                                Files.size(context.directory().resolve("usig.state"));
+                                return sound.renew(context, epoch);
+                            }
+                        },
+                "aReplicaWhoseFilesAreDamagedRejoins",
+                        new Defect() {
+                            @Override
+                            UsigIdentity renew(UsigProvider sound, UsigContext context, long epoch) throws IOException {
+                                sound.open(context, Optional.empty()).close();
+                                return sound.renew(context, epoch);
+                            }
+                        });
+    }
+
+    /** Lawful: it allows few unconfirmed identifiers, and leaves a lost directory to {@code init}. */
+    static Defect frugal(int max) {
+        return new Defect() {
+            @Override
+            int maxUnconfirmed(Usig sound) {
+                return max;
+            }
+
+            @Override
+            UniqueIdentifier createUi(Usig sound, Digest message) throws IOException {
+                if (sound.lastCounter() - sound.lastConfirmed() >= max) {
+                    throw new IllegalStateException("too many are unconfirmed");
+                }
+                return sound.createUi(message);
+            }
+
+            @Override
+            UsigIdentity renew(UsigProvider sound, UsigContext context, long epoch) throws IOException {
+                if (!Files.exists(context.directory().resolve("usig.state"))) {
+                    throw new UsigStateException(UsigStateException.Reason.NOT_INITIALISED, "there is no USIG");
+                }
+                return sound.renew(context, epoch);
+            }
+        };
     }
 
     /** Works on copies of its directory, where no lock is in its way. */

@@ -18,8 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.engine.DiscoverySelector;
@@ -57,6 +59,17 @@ class EveryContractTestCanFailTest {
 
     @Test
     void withoutADefectNothingFails() {
+        assertThat(failures(selectClass(BrokenUsig.class))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, synced", "2, synced", "3, synced", "1, log", "2, volatile"})
+    @Tag("long")
+    void aLawfulUsigPassesHoweverFewIdentifiersMayBeUnconfirmed(int max, String counter) {
+        BrokenUsig.settings = Map.of("counter", counter);
+        BrokenUsig.maxUisInALoop = 8;
+        BrokenUsigProvider.defect = Defects.frugal(max);
+
         assertThat(failures(selectClass(BrokenUsig.class))).isEmpty();
     }
 

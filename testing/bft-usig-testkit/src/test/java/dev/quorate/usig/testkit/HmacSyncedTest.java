@@ -1,16 +1,10 @@
 package dev.quorate.usig.testkit;
 
-import dev.quorate.usig.UsigProvider;
-import dev.quorate.usig.software.HmacUsigProvider;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 @Tag("long")
-class HmacSyncedTest extends UsigContract {
-    @Override
-    protected UsigProvider provider() {
-        return new HmacUsigProvider();
-    }
+class HmacSyncedTest extends HmacContract {
 
     @Override
     protected Map<String, String> settings() {

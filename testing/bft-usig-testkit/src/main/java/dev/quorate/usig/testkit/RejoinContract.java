@@ -1,0 +1,110 @@
+package dev.quorate.usig.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.usig.IssuedUi;
+import dev.quorate.usig.KnownCounter;
+import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
+import dev.quorate.usig.UsigStateException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A replica that has lost its store, and perhaps its USIG's directory, rejoins with a new epoch. These tests make the calls that it makes. */
+public interface RejoinContract extends HasWorkbench {
+    @Test
+    default void aReplicaThatLostItsStoreRejoins() throws Exception {
+        List<UsigContext> cluster = bench().cluster(2);
+
+        assertRejoins(cluster, use(cluster.get(0)));
+    }
+
+    @Test
+    default void aReplicaThatLostItsDiskRejoins() throws Exception {
+        assumeTrue(bench().rejoinsAfterDiskLoss(), "an administrator has to name its new USIG");
+        List<UsigContext> cluster = bench().cluster(2);
+        UsigIdentity before = use(cluster.get(0));
+
+        for (Path path : contents(cluster.get(0))) {
+            Files.delete(path);
+        }
+        bench().afterDiskLoss(cluster.get(0), cluster.get(1));
+
+        assertRejoins(cluster, before);
+    }
+
+    @Test
+    default void aReplicaWhoseFilesAreDamagedRejoins() throws Exception {
+        assumeTrue(bench().rejoinsAfterDiskLoss(), "an administrator has to name its new USIG");
+        List<UsigContext> cluster = bench().cluster(2);
+        UsigIdentity before = use(cluster.get(0));
+
+        for (Path path : contents(cluster.get(0))) {
+            if (Files.isRegularFile(path)) {
+                Files.write(path, Arrays.copyOf(Files.readAllBytes(path), (int) Files.size(path) / 2));
+            }
+        }
+        bench().afterDiskLoss(cluster.get(0), cluster.get(1));
+
+        assertRejoins(cluster, before);
+    }
+
+    private UsigIdentity use(UsigContext context) throws IOException {
+        try (Usig usig = bench().open(context)) {
+            Workbench.create(usig, 1);
+            return usig.identity();
+        }
+    }
+
+    /** The directory comes last. */
+    private static List<Path> contents(UsigContext context) throws IOException {
+        if (!Files.exists(context.directory())) {
+            return List.of();
+        }
+        try (Stream<Path> paths = Files.walk(context.directory())) {
+            return paths.sorted(Comparator.reverseOrder()).toList();
+        }
+    }
+
+    private void assertRejoins(List<UsigContext> cluster, UsigIdentity before) throws IOException {
+        Usig usig;
+        try {
+            usig = renewed(cluster.get(0), before.epoch() + 2);
+        } catch (IOException | RuntimeException e) {
+            throw new AssertionError(
+                    "the replica stops instead of rejoining: " + e
+                            + ". If an operator has to act first, override afterDiskLoss",
+                    e);
+        }
+        UsigIdentity now = usig.identity();
+        assertThat(now.epoch()).as("the new epoch").isGreaterThanOrEqualTo(before.epoch() + 2);
+        assertThat(bench().provider().mayFollow(cluster.get(1), before, now))
+                .as("mayFollow. If an administrator has to name the new USIG, override rejoinsAfterDiskLoss")
+                .isTrue();
+        IssuedUi first = Workbench.create(usig, 1).get(0);
+        assertThat(first.ui().counter()).isEqualTo(1);
+        assertThat(bench().verifier(cluster.get(1), now).verify(first.message(), first.ui()))
+                .as("whether a peer accepts the first identifier")
+                .isTrue();
+    }
+
+    private Usig renewed(UsigContext context, long epoch) throws IOException {
+        try {
+            bench().open(context).close();
+        } catch (UsigStateException e) {
+            // A replica that has to rejoin expects this. Any other exception stops it.
+        }
+        UsigIdentity made = UsigProvider.renewOrInit(bench().provider(), context, epoch);
+        return bench().open(context, Optional.of(new KnownCounter(made.epoch(), 0)));
+    }
+}
