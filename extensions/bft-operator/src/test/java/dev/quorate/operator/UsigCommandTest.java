@@ -17,6 +17,8 @@ import dev.quorate.operator.usig.Enrolments;
 import dev.quorate.operator.usig.UsigClaim;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The commands of enrolment, with a provider that needs no device. Alpha challenges beta. */
 class UsigCommandTest {
@@ -261,12 +265,26 @@ class UsigCommandTest {
         String config = Files.readString(file("alpha/cluster.yaml"));
         String name = PretendDeviceProvider.NAME;
         String missing = "x".repeat(name.length());
-        Files.writeString(
+        Path other = Files.writeString(
                 Files.createDirectory(file("signer")).resolve("cluster.yaml"),
                 config.replace(name, missing).replace(hex(name), hex(missing)));
 
-        assertThat(type(0, "fingerprint ./signer"))
-                .contains("replica 0 is NOT verified", "replica 1 is NOT verified", "class path");
+        StringWriter out = new StringWriter();
+        CommandLine command = new CommandLine(CommandSpec.create()).setOut(new PrintWriter(out));
+
+        new Enrolments(file("signer")).report(command.getCommandSpec(), ClusterConfig.load(other));
+
+        assertThat(out.toString()).contains("replica 0 is NOT verified", "replica 1 is NOT verified", "class path");
+    }
+
+    @Test
+    void aCertificateFileReachesTheProviderAndItsRefusalLeavesNoCard() {
+        String card = "card ./gamma gamma 10.0.0.3:1 --ek-certificate src/test/resources/root.pem";
+
+        assertThat(type(2, card + MINBFT)).contains("takes no certificate");
+        assertThat(type(2, card)).contains("--ek-certificate goes with");
+
+        assertThat(file("gamma")).isEmptyDirectory();
     }
 
     private static String hex(String text) {

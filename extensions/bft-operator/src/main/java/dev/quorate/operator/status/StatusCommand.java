@@ -19,6 +19,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
@@ -83,6 +84,9 @@ public final class StatusCommand implements Callable<Integer> {
             }
         }
         ClusterHealth health = ClusterHealth.of(config, answers);
+        if (health.isAvailable()) {
+            budgetHint(config, answers).ifPresent(out::println);
+        }
         long voting = answers.values().stream()
                 .filter(status -> status.rejoining().isEmpty())
                 .count();
@@ -91,6 +95,16 @@ public final class StatusCommand implements Callable<Integer> {
                 + " are needed to go on");
         out.println(health);
         return isGoodEnough(health) ? 0 : CliException.FAILURE;
+    }
+
+    /** A spent budget leaves the replicas ready, so nothing else here would explain why calls time out. */
+    private static Optional<String> budgetHint(ClusterConfig config, SortedMap<ReplicaId, ReplicaStatus> answers) {
+        boolean hasTpms =
+                config.usig().filter(usigs -> usigs.provider().equals("tpm")).isPresent();
+        return hasTpms && answers.values().stream().anyMatch(status -> status.pendingRequests() > 0)
+                ? Optional.of(
+                        "requests are waiting; if they time out, the TPMs' budget of writes may be spent: see the replicas' logs")
+                : Optional.empty();
     }
 
     /** Replicas that have just started get the rest of the timeout to become ready. */

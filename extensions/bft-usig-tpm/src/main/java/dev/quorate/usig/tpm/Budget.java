@@ -24,7 +24,7 @@ record Budget(Settings settings, double left, long atMillis) {
     }
 
     private static double refilled(Settings settings, double left, long millis) {
-        return Math.min(settings.burst(), left + Math.max(0, millis) / settings.refillMillis());
+        return Math.min((double) settings.burst(), left + Math.max(0, millis) / settings.refillMillis());
     }
 
     Budget spendOne() {
