@@ -9,7 +9,7 @@ public final class HexBytes implements ITypeConverter<Bytes> {
     @Override
     public Bytes convert(String text) {
         try {
-            return Bytes.fromHex(text);
+            return Bytes.fromHex(text.strip()); // A line from Windows ends with a carriage return.
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException("'" + text + "' is not hexadecimal");
         }
