@@ -27,13 +27,13 @@ final class Audit {
         }
     }
 
-    static byte[] statement(BftClient client, String account) {
+    static byte[] evidence(BftClient client, String account) {
         return Accounts.BALANCES.prove(client, Span.key(account)).join().encode();
     }
 
-    static long verify(byte[] statement, ClusterConfig cluster, String account) throws InvalidProofException {
+    static long verify(byte[] evidence, ClusterConfig cluster, String account) throws InvalidProofException {
         return Accounts.BALANCES
-                .check(EntryProof.decode(statement), cluster)
+                .check(EntryProof.decode(evidence), cluster)
                 .get(account)
                 .orElse(0L);
     }

@@ -68,22 +68,22 @@ class LedgerClusterTest {
     @Test
     void aProofShowsAValueOrItsAbsence() throws Exception {
         pay("ann", 5);
-        byte[] statement = Audit.statement(cluster.client(0), "ann");
+        byte[] evidence = Audit.evidence(cluster.client(0), "ann");
 
-        assertThat(Audit.verify(statement, cluster.config(), "ann")).isEqualTo(5);
-        assertThat(Audit.verify(Audit.statement(cluster.client(0), "bob"), cluster.config(), "bob"))
+        assertThat(Audit.verify(evidence, cluster.config(), "ann")).isEqualTo(5);
+        assertThat(Audit.verify(Audit.evidence(cluster.client(0), "bob"), cluster.config(), "bob"))
                 .isZero();
-        assertThatThrownBy(() -> Audit.verify(statement, cluster.config(), "bob"))
+        assertThatThrownBy(() -> Audit.verify(evidence, cluster.config(), "bob"))
                 .hasMessageContaining("does not cover");
-        assertThatThrownBy(() -> BOOKINGS.check(EntryProof.decode(statement), cluster.config()))
+        assertThatThrownBy(() -> BOOKINGS.check(EntryProof.decode(evidence), cluster.config()))
                 .hasMessageContaining("not of Accounts.bookings");
-        assertThatThrownBy(() -> Audit.statement(cluster.client(1), "ann")).hasMessageContaining("provingTo");
+        assertThatThrownBy(() -> Audit.evidence(cluster.client(1), "ann")).hasMessageContaining("provingTo");
         assertThatThrownBy(() -> Entries.ofMap(Accounts.class, "balance", String.class, Long.class)
                         .prove(cluster.client(0), Span.all())
                         .join())
                 .hasMessageContaining("no such stored collection");
-        for (int i = 0; i < statement.length; i += i < 30 || i > statement.length - 60 ? 1 : 17) {
-            byte[] changed = statement.clone();
+        for (int i = 0; i < evidence.length; i += i < 30 || i > evidence.length - 60 ? 1 : 17) {
+            byte[] changed = evidence.clone();
             changed[i] ^= 1;
             assertThatThrownBy(() -> Audit.verify(changed, cluster.config(), "ann"))
                     .isInstanceOf(InvalidProofException.class);
