@@ -70,6 +70,9 @@ public final class MapStore implements Closeable {
     /** The {@linkplain #weight weight} of the service's tree after its last operation. */
     private volatile long liveWeight;
 
+    /** That of the last spill. */
+    private volatile long spilledWeight;
+
     private volatile int releasedTrees;
     private long nodesWritten;
 
@@ -135,9 +138,9 @@ public final class MapStore implements Closeable {
         liveWeight = weight(tree.size(), tree.bytes());
     }
 
-    /** Whether the last checkpoint keeps much that the service has deleted since. */
+    /** Whether the last checkpoint, or a spill since then, keeps much that the service has deleted since. */
     public boolean hasShrunk() {
-        return baseWeight() - liveWeight >= SHRUNK_BYTES;
+        return Math.max(baseWeight(), pins.isLastInUse() ? spilledWeight : 0) - liveWeight >= SHRUNK_BYTES;
     }
 
     private long baseWeight() {
@@ -161,6 +164,7 @@ public final class MapStore implements Closeable {
     synchronized void spill(SequenceNumber at, Tree tree) throws StoreException {
         pins.onSpill(write(tree, false, id -> roots.putSpilled(new Roots.Root(at, id)))
                 .map(root -> new Roots.Root(at, root.node())));
+        spilledWeight = weight(tree.size(), tree.bytes());
         if (running == null) {
             attempt(this::collect);
         }

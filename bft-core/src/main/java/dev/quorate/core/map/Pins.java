@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Knows which spills are still needed. A tree on the heap uses the nodes of the spill before it. It also shares unwritten nodes with
- * later trees, so the next spill may store some of them. Whoever holds a tree therefore pins those two spills. Thread-safe.
+ * later trees, so the next spill may store some of them. Whoever holds a tree therefore pins those two spills. If that next spill
+ * is rolled back, the one that takes its place may store others, and is pinned too. Thread-safe.
  */
 final class Pins {
     /** By their numbers. A spill of an empty map has no root. */
@@ -29,6 +30,9 @@ final class Pins {
     final class Pin implements AutoCloseable {
         private final long after = last;
 
+        /** The spill that has replaced the next one; 0 if there is none. */
+        private long replacement;
+
         /** The later trees, each with the spill before it. */
         private final Map<Tree, Long> lent = new WeakHashMap<>(1);
 
@@ -38,6 +42,13 @@ final class Pins {
                 if (hasSeenSpill()) {
                     lent.putIfAbsent(tree, last);
                 }
+            }
+        }
+
+        /** The spills since this was opened are void, and the service is about to spill the pinned tree instead. */
+        void onRollback() {
+            synchronized (Pins.this) {
+                open.stream().filter(pin -> pin.after == after).forEach(pin -> pin.replacement = last + 1);
             }
         }
 
@@ -68,6 +79,10 @@ final class Pins {
         root.ifPresent(spilled -> spills.put(last, spilled));
     }
 
+    synchronized boolean isLastInUse() {
+        return isLastInUse;
+    }
+
     /** The pinned tree is stored as a checkpoint. Unless it has spilled since, the service goes on from there. */
     synchronized void onCheckpoint(Pin frozen) {
         isLastInUse &= frozen.hasSeenSpill();
@@ -78,6 +93,7 @@ final class Pins {
     synchronized Collection<Roots.Root> needed() {
         Set<Long> numbers = new TreeSet<>(isLastInUse ? List.of(last) : List.of());
         for (Pin pin : open) {
+            numbers.add(pin.replacement);
             Stream.concat(Stream.of(pin.after), pin.lent.values().stream())
                     .forEach(before -> numbers.addAll(List.of(before, before + 1)));
         }

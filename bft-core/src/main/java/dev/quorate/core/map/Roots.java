@@ -94,9 +94,9 @@ final class Roots {
         all.remove(root);
     }
 
-    /** Adds a spilled tree, unless it is there as that of a checkpoint. */
+    /** Adds a spilled tree, unless it is there as that of a checkpoint. A partial one is complete now, and has to be pinned. */
     void putSpilled(Root root) {
-        all.merge(root, Status.SPILLED, (before, spilled) -> before == Status.RELEASED ? spilled : before);
+        all.merge(root, Status.SPILLED, (before, spilled) -> before == Status.WHOLE ? before : spilled);
     }
 
     boolean isWhole(Root root) {

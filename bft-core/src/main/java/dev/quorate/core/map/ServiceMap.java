@@ -152,6 +152,7 @@ public final class ServiceMap {
             transaction.end();
             tree = before;
             if (beginning.hasSeenSpill()) {
+                beginning.onRollback();
                 spill(before); // The last spill has to be the one on which the service builds.
             }
             throw e;

@@ -2,6 +2,7 @@ package dev.quorate.core.map;
 
 import static dev.quorate.core.map.RandomWrites.entries;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
@@ -144,6 +145,64 @@ class PinsTest {
         assertThat(store.hasShrunk()).isTrue();
         checkpoint();
         assertThat(store.hasShrunk()).isFalse();
+    }
+
+    @Test
+    void soDoesOneThatHasShrunkSinceItsLastSpill() throws Exception {
+        open(1 << 20);
+        Bytes large = Bytes.wrap(new byte[1 << 20]);
+        for (int i = 0; i < 18; i++) {
+            call(CallRules.FIRST, state -> state.put(key(state.size()), large));
+        }
+        assertThat(store.hasShrunk()).isFalse();
+
+        call(CallRules.FIRST, state -> IntStream.range(1, 18).forEach(key -> state.delete(key(key))));
+
+        assertThat(store.hasShrunk()).isTrue();
+        checkpoint();
+        assertThat(store.hasShrunk()).isFalse();
+        assertThat(engineBytes()).isLessThan(2 << 20);
+    }
+
+    @Test
+    void aFrozenTreeKeepsTheNodesThatARollbackHasStored() throws Exception {
+        open(4 << 10);
+        fill(1);
+        SequenceNumber frozenAt = at;
+        Tree frozen = map.freezeTree();
+        Consumer<StateMap> overwrite = state -> state.put(key(0), Bytes.wrap(new byte[8 << 10]));
+
+        assertThatThrownBy(() -> call(CallRules.FIRST, overwrite.andThen(state -> {
+                    throw new ArithmeticException();
+                })))
+                .isInstanceOf(ArithmeticException.class);
+        call(CallRules.FIRST, overwrite);
+        store.scrub();
+
+        MapRoot root = store.writeCheckpoint(frozenAt, frozen).orElseThrow();
+        assertThat(Tree.of(root, store::load).get(key(0))).contains(VALUE);
+    }
+
+    @Test
+    void aSpillStaysThoughATransferOfTheSameTreeWasGivenUp() throws Exception {
+        open(0);
+        beginToFetch(1);
+        fill(1);
+
+        for (int later = 2; later <= 4; later++) {
+            beginToFetch(later);
+        }
+
+        assertThat(map.view().get(key(0))).contains(VALUE);
+    }
+
+    /** The map that {@code fill(1)} leaves at this position. */
+    private void beginToFetch(long position) throws StoreException {
+        SequenceNumber target = new SequenceNumber(position);
+        MapRoot root = MapStore.inMemory()
+                .writeCheckpoint(target, Tree.empty(NodeSource.NONE).put(key(0), VALUE, target))
+                .orElseThrow();
+        store.importNodes(target, root, true, Map.of(), 1 << 20);
     }
 
     @Property(tries = 12, seed = "46")
