@@ -421,6 +421,11 @@ public final class MapStore implements Closeable {
                 !health.isUsable());
     }
 
+    /** Whether the engine holds any version of the map, even a released one. */
+    public synchronized boolean hasTrees() {
+        return !roots.with(Roots.Status.values()).isEmpty();
+    }
+
     /** How many released trees waited for the collector after its last round. */
     public int releasedTrees() {
         return releasedTrees;

@@ -430,6 +430,7 @@ public final class ServiceRunner {
         calls.clear();
         version = effect.serviceVersion();
         executed = effect.sequenceNumber();
-        return new Event.StateInstalled(executed);
+        return new Event.StateInstalled(
+                executed, map.isPresent() && map.get().store().hasTrees());
     }
 }

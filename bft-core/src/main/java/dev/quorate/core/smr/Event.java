@@ -200,8 +200,17 @@ public sealed interface Event {
     /** The state as of {@code sequenceNumber}, which {@link Effect.TakeSnapshot} asked for: written, and kept in the store. */
     record SnapshotTaken(SequenceNumber sequenceNumber, StateImage image) implements Event {}
 
-    /** The service has the state that {@link Effect.InstallState} gave it, and so has the store. */
-    record StateInstalled(SequenceNumber sequenceNumber) implements Event {}
+    /**
+     * The service has the state that {@link Effect.InstallState} gave it, and so has the store.
+     *
+     * @param hasMaps whether the engine holds any map, if only that of an earlier state
+     */
+    record StateInstalled(SequenceNumber sequenceNumber, boolean hasMaps) implements Event {
+        /** Of a service without a map. */
+        public StateInstalled(SequenceNumber sequenceNumber) {
+            this(sequenceNumber, false);
+        }
+    }
 
     /** The other answer to {@link Effect.InstallState}: the state's map is damaged or missing. See {@link StateDamaged}. */
     record StateNotInstalled(String reason) implements Event {}

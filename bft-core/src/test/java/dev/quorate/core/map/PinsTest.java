@@ -148,7 +148,7 @@ class PinsTest {
     }
 
     @Test
-    void soDoesOneThatHasShrunkSinceItsLastSpill() throws Exception {
+    void aMapThatHasShrunkSinceItsLastSpillAsksForOneCheckpoint() throws Exception {
         open(1 << 20);
         Bytes large = Bytes.wrap(new byte[1 << 20]);
         for (int i = 0; i < 18; i++) {

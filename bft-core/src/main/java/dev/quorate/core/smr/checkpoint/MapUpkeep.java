@@ -3,9 +3,10 @@ package dev.quorate.core.smr.checkpoint;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Event;
 import java.util.List;
 
-/** Has the engine delete the maps of states that nobody needs, and scrub the current one. Idle unless a state has a map. */
+/** Has the engine delete the maps of states that nobody needs, and scrub the current one. Idle unless there is a map. */
 public final class MapUpkeep {
     /** The status intervals between two steps of scrubbing. */
     static final int SCRUB_TICKS = 10;
@@ -20,6 +21,9 @@ public final class MapUpkeep {
     private SequenceNumber discarded;
 
     private Effect.ReleaseMaps lastRelease = NOTHING;
+    /** Whether the engine had a map at the last installation. A state whose map was emptied does not show that. */
+    private boolean hasStoredMaps;
+
     private int ticks;
     private boolean isScrubbing;
 
@@ -38,7 +42,8 @@ public final class MapUpkeep {
     }
 
     /** A state is installed. The next transfer may begin before the next tick, and a damaged map has ignored the last release. */
-    public void onInstalled() {
+    public void onInstalled(Event.StateInstalled installed) {
+        hasStoredMaps = installed.hasMaps();
         lastRelease = NOTHING;
         release();
     }
@@ -51,16 +56,20 @@ public final class MapUpkeep {
         HeldStates states = checkpoints.states();
         SequenceNumber from = discarded.isAfter(states.stored()) ? states.stored() : discarded;
         Effect.ReleaseMaps release = new Effect.ReleaseMaps(from, states.leased());
-        if (states.hasHeldMap() && !transfer.isRunning() && !release.equals(lastRelease)) {
+        if (hasMaps() && !transfer.isRunning() && !release.equals(lastRelease)) {
             lastRelease = release;
             effects.add(release);
         }
     }
 
+    private boolean hasMaps() {
+        return hasStoredMaps || checkpoints.states().hasHeldMap();
+    }
+
     /** A status interval has passed. A state may have been stored late, or a lease may have ended, even on an idle cluster. */
     public void onTick() {
         release();
-        boolean hasUsableMap = checkpoints.states().hasHeldMap() && !transfer.isRunning() && !checkpoints.hasDiverged();
+        boolean hasUsableMap = hasMaps() && !transfer.isRunning() && !checkpoints.hasDiverged();
         if (hasUsableMap && !isScrubbing && ++ticks == SCRUB_TICKS) {
             ticks = 0;
             isScrubbing = true;

@@ -190,9 +190,9 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.checkpoints.complete(snapshot);
 
             parts.queries.onCheckpoint();
-        } else if (event instanceof Event.StateInstalled) {
+        } else if (event instanceof Event.StateInstalled installed) {
             boolean mended = parts.stateTransfer.onInstalled();
-            parts.mapUpkeep.onInstalled();
+            parts.mapUpkeep.onInstalled(installed);
             proposer().continueAfter(proposed());
             if (mended) {
                 parts.restored();

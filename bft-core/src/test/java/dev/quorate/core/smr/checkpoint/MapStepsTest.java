@@ -6,6 +6,9 @@ import static dev.quorate.core.RejectionReason.WRONG_DIGEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.quorate.core.Limits;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.map.MapStore;
@@ -15,6 +18,7 @@ import dev.quorate.core.map.NodeSource;
 import dev.quorate.core.map.Tree;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.StatePart;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
@@ -244,7 +248,9 @@ class MapStepsTest extends TestParts {
         assertThat(discards(12)).as("a restart would still find the state at 4").isEmpty();
 
         transfer.onInstalled();
-        assertThat(step(upkeep::onInstalled).effects()).containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
+        assertThat(step(() -> upkeep.onInstalled(new Event.StateInstalled(seq(8), true)))
+                        .effects())
+                .containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
     }
 
     @Test
@@ -268,6 +274,29 @@ class MapStepsTest extends TestParts {
         parts.checkpoints.states().holdForBackup(Optional.empty());
 
         assertThat(step(upkeep::onTick).effects()).containsExactly(new Effect.ReleaseMaps(seq(8), List.of()));
+    }
+
+    @Test
+    void aMapThatWasEmptiedBeforeARestartOrTheEndOfAnEpochIsReleasedAfterIt() throws IOException {
+        MapService service = new MapService() {
+            @Override
+            protected byte[] execute(Operation operation, StateMap map) {
+                return new byte[0];
+            }
+        };
+        service.serviceMap().attach(peers);
+        ServiceRunner runner = new ServiceRunner(service, Limits.defaults());
+        StateImage emptied = state("");
+        parts.checkpoints.states().recover(new TreeMap<>(Map.of(seq(4), state, seq(8), emptied)));
+        discards(8);
+
+        Event.StateInstalled installed = runner.install(new Effect.InstallState(seq(8), emptied));
+        for (Effect.ReleaseMaps release :
+                step(() -> upkeep.onInstalled(installed)).of(Effect.ReleaseMaps.class)) {
+            runner.maps().run(release);
+        }
+
+        assertThat(peers.find(root.node())).isEmpty();
     }
 
     @Test
