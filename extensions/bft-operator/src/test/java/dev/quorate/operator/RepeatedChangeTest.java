@@ -3,6 +3,7 @@ package dev.quorate.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Address;
+import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
@@ -52,18 +53,7 @@ class RepeatedChangeTest {
                 .clients(1)
                 .open()) {
             String dir = cluster.folder().path().toString();
-            cluster.client(0).invoke(new byte[0]).get();
-            snapshots.acquire();
-            Thread command = new Thread(() -> new Terminal().expect(1, "clients", "add", dir));
-            command.start();
-            cluster.await("the change is ordered", snapshots::hasQueuedThreads);
-            command.interrupt();
-            command.join();
-            snapshots.release();
-            cluster.await(
-                    "it is in force",
-                    () -> cluster.replicas().stream()
-                            .allMatch(replica -> replica.cluster().epoch().number() == 1));
+            interruptOnceOrdered(cluster, snapshots, "clients", "add", dir);
 
             assertThat(terminal.expect(0, "clients", "add", dir, "--wait", "90"))
                     .contains("in force already");
@@ -71,6 +61,39 @@ class RepeatedChangeTest {
             terminal.expect(0, "clients", "add", dir);
             assertThat(cluster.folder().config().clients()).hasSize(3);
         }
+    }
+
+    @Test
+    void aRotationThatWasInterruptedLongAgoDoesNotPassForANewOne() throws Exception {
+        Semaphore snapshots = new Semaphore(1);
+        try (TestCluster cluster =
+                TestCluster.of(() -> new Slow(snapshots)).clients(2).open()) {
+            String dir = cluster.folder().path().toString();
+            interruptOnceOrdered(cluster, snapshots, "keys", "rotate", dir, "client-1");
+            ClientInfo leaked =
+                    cluster.replicas().get(0).cluster().clientNumbered(1).orElseThrow();
+
+            terminal.expect(0, "keys", "rotate", dir, "client-1");
+
+            assertThat(cluster.folder().config().clients()).hasSize(2).doesNotContain(leaked);
+        }
+    }
+
+    /** Returns when the command's change is in force. */
+    private static void interruptOnceOrdered(TestCluster cluster, Semaphore snapshots, String... words)
+            throws Exception {
+        cluster.client(0).invoke(new byte[0]).get();
+        snapshots.acquire();
+        Thread command = new Thread(() -> new Terminal().expect(1, words));
+        command.start();
+        cluster.await("the change is ordered", snapshots::hasQueuedThreads);
+        command.interrupt();
+        command.join();
+        snapshots.release();
+        cluster.await(
+                "it is in force",
+                () -> cluster.replicas().stream()
+                        .allMatch(replica -> replica.cluster().epoch().number() == 1));
     }
 
     @Test

@@ -88,8 +88,7 @@ final class RotateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        boolean isForSeveral = names.size() > 1 || names.get(0).equals("all");
-        if (key != null && isForSeveral) {
+        if (key != null && (names.size() > 1 || names.get(0).equals("all"))) {
             throw CliException.mistake("--key is for one member");
         }
         do {
@@ -99,9 +98,9 @@ final class RotateCommand implements Callable<Integer> {
                 sayWhoIsLeft();
                 throw e;
             }
-            // Without steps, it has only finished an interrupted run. It cannot tell who had a turn then, so several
-            // begin again.
-        } while (steps == null ? isForSeveral && !options.isDryRun() : !steps.isEmpty());
+            // Without steps, it has only finished an interrupted run. It cannot tell who had a turn then, or whether
+            // that key has leaked since, so it begins again.
+        } while (steps == null ? key == null && !options.isDryRun() : !steps.isEmpty());
         return 0;
     }
 

@@ -13,7 +13,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,20 +25,36 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Remembers a change from just before it is sent until its command has seen the outcome. So a command that was interrupted can be typed
- * again: it neither makes new keys nor adds a second member. The file has the SHA-256 of the command, and then the signed change.
+ * again: it neither makes new keys nor adds a second member. The file has the SHA-256 of the command with the files that it names, and then the signed change.
  */
 record SentChange(Path file, Digest command) {
     /** These may differ when the command is repeated. */
     private static final Set<String> INCIDENTAL = Set.of("DIR", "--wait", "--force", "--client", "--dry-run");
 
-    static SentChange of(ClusterFolder folder, CommandSpec spec) {
-        String typed = spec.commandLine().getParseResult().matchedArgs().stream()
-                .filter(argument -> !INCIDENTAL.contains(nameOf(argument)))
-                .map(argument -> nameOf(argument) + argument.originalStringValues())
-                .sorted()
-                .collect(Collectors.joining(" ", spec.qualifiedName() + " ", ""));
+    static SentChange of(ClusterFolder folder, CommandSpec spec) throws IOException {
+        List<String> words = new ArrayList<>();
+        for (ArgSpec argument : spec.commandLine().getParseResult().matchedArgs()) {
+            if (!INCIDENTAL.contains(nameOf(argument))) {
+                words.add(nameOf(argument) + argument.originalStringValues() + contentsOf(argument));
+            }
+        }
+        String typed = words.stream().sorted().collect(Collectors.joining(" ", spec.qualifiedName() + " ", ""));
         return new SentChange(
                 folder.path().resolve("change.sent"), Digest.sha256(typed.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** With another card under the same name, the same words ask for another change. */
+    private static String contentsOf(ArgSpec argument) throws IOException {
+        StringBuilder digests = new StringBuilder();
+        for (Object value : argument.typedValues()) {
+            if (value instanceof Path named && Files.isRegularFile(named) && Files.isReadable(named)) {
+                try (InputStream in = Files.newInputStream(named)) {
+                    digests.append(
+                            Digest.sha256(in.readNBytes(ChangeFile.MAX_BYTES)).toHex());
+                }
+            }
+        }
+        return digests.toString();
     }
 
     private static String nameOf(ArgSpec argument) {
