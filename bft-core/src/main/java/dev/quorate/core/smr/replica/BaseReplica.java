@@ -188,7 +188,6 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.onExecuted(executed);
         } else if (event instanceof Event.SnapshotTaken snapshot) {
             parts.checkpoints.complete(snapshot);
-
             parts.queries.onCheckpoint();
         } else if (event instanceof Event.StateInstalled installed) {
             boolean mended = parts.stateTransfer.onInstalled();

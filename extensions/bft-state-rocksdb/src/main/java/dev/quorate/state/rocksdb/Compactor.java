@@ -13,12 +13,15 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Keeps a database's tables within twice its live records. RocksDB cannot, because a deletion is tiny however large its record is, and
+ * Keeps a database's tables within one and a half times its live records. RocksDB cannot, because a deletion is tiny however large its record is, and
  * so causes no compaction. But a node's key has its length. Thread-safe.
  *
  * <p>A compaction that fills the disk would stop the replica. So none begins without room for its output.
  */
 final class Compactor implements Closeable {
+    /** A migration may pin a second copy of the map, and must still fit into three times its size. */
+    private static final double MOST_PER_LIVE_BYTE = 1.5;
+
     /** Less garbage is not worth a compaction. */
     private static final long SLACK_BYTES = 64L << 20;
 
@@ -95,7 +98,7 @@ final class Compactor implements Closeable {
                     .build());
             isAutomatic = hasRoom;
         }
-        if (running == null && tables > 2 * liveBytes + SLACK_BYTES && hasRoom(free, liveBytes)) {
+        if (running == null && tables > MOST_PER_LIVE_BYTE * liveBytes + SLACK_BYTES && hasRoom(free, liveBytes)) {
             long estimate = liveBytes;
             running = new Thread(() -> compactAll(estimate), "quorate-compaction");
             running.setDaemon(true);
