@@ -118,9 +118,77 @@ final class BudgetStepsTest extends History {
         assertThat(machine(2).config().usig().orElseThrow().settings()).containsEntry("burst", "9");
     }
 
+    @Test
+    void aSignedChangeThatCannotBeOrderedOpensNothing() {
+        begin(3);
+        left(0, 0, 0);
+        cluster.execute(1);
+
+        tellAll(change(3, signed(ClusterChange.of(cluster.first).usigSetting("burst", "9"))));
+        cluster.tick(50);
+
+        assertThat(said(machine(0), MinPrepare.class)).isEmpty();
+        assertNobodyIsStalledAndTheViewIs(0);
+    }
+
+    @Test
+    void aChangeThatCouldFailAndBeReplayedWaitsForTheBudget() {
+        begin(3);
+        tellAll(change(1, signed(ClusterChange.of(cluster.first).raiseLevel())));
+        cluster.tick(5);
+        left(0, 0, 0);
+        int proposed = said(machine(0), MinPrepare.class).size();
+
+        tellAll(change(2, signed(ClusterChange.of(machine(0).config()).raiseServiceVersion())));
+
+        assertThat(machine(0).status().pendingRequests()).isEqualTo(1);
+        assertThat(said(machine(0), MinPrepare.class)).hasSize(proposed);
+    }
+
+    @Test
+    void aPrimaryThatSpendsEachRefillOnNobodyIsReplaced() {
+        begin(3, 1, 2);
+        backupsHave(0);
+        cluster.execute(1);
+
+        for (int refill = 0; refill < UsigBudget.MARGIN; refill++) {
+            backupsHave(1);
+            cluster.tick(3);
+            assertNobodyIsStalledAndTheViewIs(0);
+            backupsHave(0);
+        }
+        cluster.tick(50);
+        assertNobodyIsStalledAndTheViewIs(1);
+        backupsHave(1);
+
+        assertThat(machine(2).executed).hasSize(1);
+    }
+
+    @Test
+    void aPrimaryIsNotBlamedForWhatItSpentBeforeARequestCame() {
+        begin(3);
+        left(100, 100, 100);
+        left(0, 0, 0);
+
+        cluster.execute(1);
+        cluster.tick(100);
+
+        assertNobodyIsStalledAndTheViewIs(0);
+    }
+
+    private void backupsHave(long uis) {
+        cluster.machines().forEach(backup -> backup.handle(new Event.BudgetRead(new UsigBudget(uis, 5000, RESERVE))));
+        cluster.tick(1);
+    }
+
+    private SignedChange signed(ClusterChange change) {
+        return SignedChange.of(
+                change.inForce(), change.next(), List.of(cluster.keys.replica(0), cluster.keys.replica(1)));
+    }
+
     private Verified<Request> change(long number, SignedChange change) {
         RequestId id = new RequestId(new ClientId(0), 1, number);
-        return cluster.keys.request(cluster.first, new Request(id, change.encode(), Request.Kind.CHANGE));
+        return cluster.keys.request(machine(0).config(), new Request(id, change.encode(), Request.Kind.CHANGE));
     }
 
     @Test
@@ -135,6 +203,26 @@ final class BudgetStepsTest extends History {
         left(1);
         cluster.tick(20);
 
+        assertThat(machine(2).config().epoch().isFirst()).isFalse();
+    }
+
+    @Test
+    void aReplicaThatKeepsRejoiningCannotTakeEachRefill() {
+        begin(3);
+        left(0, 0, 0);
+        machine(2).forget();
+        cluster.tick(20);
+        cluster.execute(1);
+
+        left(1);
+        cluster.tick(20);
+
+        assertThat(said(machine(0), MinPrepare.class)
+                        .get(0)
+                        .batch()
+                        .orElseThrow()
+                        .requests())
+                .hasSize(1);
         assertThat(machine(2).config().epoch().isFirst()).isFalse();
     }
 

@@ -62,6 +62,8 @@ public final class Proposer {
 
     /** Whether null batches were proposed in this status interval so that the epoch ends. */
     private boolean hasFilled;
+    /** Whether requests were proposed in this epoch since its last REJOIN. */
+    private boolean hasServedClients;
     /** The REJOIN that was proposed last in this view. */
     private Optional<Verified<Rejoin>> lastRejoin = Optional.empty();
     /**
@@ -104,13 +106,16 @@ public final class Proposer {
             ordering.ownBatch(lastProposed.next()).ifPresent(this::propose);
         }
         boolean hasBudget = parts.budget.permitsOrdering();
-        Optional<Verified<Rejoin>> rejoin = hasBudget ? parts.rejoins.next() : Optional.empty();
+        // Otherwise a replica that keeps rejoining would take each refill.
+        boolean isClientsTurn = parts.budget.excusesWaiting() && !hasServedClients && parts.pool.hasReady();
+        Optional<Verified<Rejoin>> rejoin = hasBudget && !isClientsTurn ? parts.rejoins.next() : Optional.empty();
         while (asked == null && rejoin.isPresent() && !rejoin.equals(lastRejoin) && mayPropose()) {
             if (!hasRoom()) {
                 propose(parts.filling.filler());
                 continue;
             }
             lastRejoin = rejoin;
+            hasServedClients = false;
             propose(Batches.of(rejoin.get()));
         }
         // On the way to the epoch's end or to a checkpoint, requests take the positions that null batches would get. A
@@ -222,6 +227,7 @@ public final class Proposer {
             lastMarker = at;
             voided = lastProposed.value() - at.value();
         } else if (!batch.requests().isEmpty()) {
+            hasServedClients = true;
             pipeline.onProposed(at, parts.readings.wallClockMillis());
         }
         ordering.propose(at, batch);

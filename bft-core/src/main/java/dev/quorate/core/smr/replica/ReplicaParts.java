@@ -129,7 +129,7 @@ public final class ReplicaParts {
         mapUpkeep = new MapUpkeep(config.epoch().begin(), checkpoints, stateTransfer, effects);
         queries = new Queries(config, self, sealer, replies, execution, checkpoints, effects, this::mode);
         filling = new Filling(config, window, execution);
-        budget = new UiBudget(config);
+        budget = new UiBudget(config, pool);
         replayCheck = new ReplayCheck(self, sealer, window, effects);
         judge = new PrimaryJudge(limits, synchronizer, effects);
     }

@@ -39,8 +39,8 @@ public final class RequestHandler {
             answerQuestion(id);
             return;
         }
-        parts.budget.onRequest(request.message());
         boolean isNew = !answerAgain(id) && offer(request);
+        parts.budget.onRequest(request.message());
         // A faulty replica can replay any request. And clients send each one to the primary first.
         if (!request.isForwarded() && !(isNew && parts.isPrimary()) && !parts.budget.excusesWaiting()) {
             parts.judge.onRepeated(request.message());

@@ -4,7 +4,10 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.usig.UsigBudget;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 
 /**
@@ -19,6 +22,7 @@ final class UiBudget {
     private static final int PARTS_OF_RESERVE = 4;
 
     private final ClusterConfig config;
+    private final RequestPool pool;
 
     /** Empty if the USIG has none, and in PBFT. */
     private Optional<UsigBudget> budget = Optional.empty();
@@ -26,14 +30,32 @@ final class UiBudget {
     /** The smallest use of the reserve in this view. */
     private long leastOverdraft = Long.MAX_VALUE;
 
-    /** Whether a change that the administrators have signed is on its way. It will end the epoch. */
-    private boolean hasSignedChange;
+    /** The last change that has opened the reserve. */
+    private Optional<Request> change = Optional.empty();
 
-    UiBudget(ClusterConfig config) {
+    /** The ticks in which the last {@link UsigBudget#MARGIN} UIs were spent, the oldest first. */
+    private final Deque<Long> spentAt = new ArrayDeque<>();
+
+    private long tick;
+
+    UiBudget(ClusterConfig config, RequestPool pool) {
         this.config = config;
+        this.pool = pool;
+    }
+
+    /** A status interval has passed. */
+    void onTick() {
+        tick++;
     }
 
     void onRead(UsigBudget now) {
+        long spent = budget.orElse(now).left() - now.left();
+        for (int i = 0; i < Math.min(spent, UsigBudget.MARGIN); i++) {
+            spentAt.add(tick);
+            if (spentAt.size() > UsigBudget.MARGIN) {
+                spentAt.remove();
+            }
+        }
         budget = Optional.of(now);
         leastOverdraft = Math.min(leastOverdraft, overdraft());
     }
@@ -45,15 +67,24 @@ final class UiBudget {
 
     /** A signed change opens the reserve, because it may raise the budget or revoke the client that spends it. */
     void onRequest(Request request) {
-        if (request.kind() == Request.Kind.CHANGE && excusesWaiting()) {
-            hasSignedChange = isSigned(request);
+        if (request.kind() == Request.Kind.CHANGE
+                && excusesWaiting()
+                && pool.canOrder(request)
+                && takesEffect(request)) {
+            change = Optional.of(request);
         }
     }
 
-    private boolean isSigned(Request change) {
+    /** Only while the next batches can take it. Otherwise whoever has a copy could keep the reserve open. */
+    private boolean hasSignedChange() {
+        return change.filter(pool::canOrder).isPresent();
+    }
+
+    /** Not if the service has to migrate: that may fail, and the change could then be sent again and again. */
+    private boolean takesEffect(Request request) {
         try {
-            SignedChange.decode(change.operation()).verify(config);
-            return true;
+            ClusterConfig next = SignedChange.decode(request.operation()).verify(config);
+            return next.versions().service() == config.versions().service();
         } catch (IllegalArgumentException | ConfigException e) {
             return false;
         }
@@ -61,12 +92,18 @@ final class UiBudget {
 
     /** Whether a primary may propose requests and REJOINs. */
     boolean permitsOrdering() {
-        return hasSignedChange || budget.filter(UsigBudget::isSpent).isEmpty();
+        return hasSignedChange() || budget.filter(UsigBudget::isSpent).isEmpty();
     }
 
     /** Whether a correct primary may be keeping requests and REJOINs waiting. */
     boolean excusesWaiting() {
-        return !hasSignedChange && budget.filter(UsigBudget::isLow).isPresent();
+        return budget.filter(UsigBudget::isLow).isPresent() && !hasSignedChange();
+    }
+
+    /** The same for what has waited so many ticks. A faulty primary can keep the budget low by spending each refill on something else. */
+    boolean excuses(long waitedTicks) {
+        boolean isPassedOver = spentAt.size() == UsigBudget.MARGIN && tick - spentAt.element() < waitedTicks;
+        return excusesWaiting() && !isPassedOver;
     }
 
     /**

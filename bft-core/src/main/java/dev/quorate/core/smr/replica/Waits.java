@@ -33,25 +33,25 @@ final class Waits {
         SequenceNumber scheduled = parts.execution.scheduled();
         parts.pool.tick();
         parts.rejoins.tick();
+        parts.budget.onTick();
         timeCheckpoint(scheduled);
 
-        boolean isExcused = parts.budget.excusesWaiting();
-        Optional<RequestPool.Wait> oldest = isExcused ? Optional.empty() : parts.pool.oldestWaiting();
+        Optional<RequestPool.Wait> oldest = parts.pool.oldestWaiting();
         long request = oldest.map(RequestPool.Wait::ticks).orElse(0L);
-        long rejoin = isExcused ? 0 : parts.rejoins.oldestWaiting();
+        long rejoin = parts.rejoins.oldestWaiting();
         // At the end of the window, no primary may order. Then a replica's own work includes writing its state.
         boolean isAtEnd = parts.execution.waitsForStable();
         parts.judge.onTick(new PrimaryJudge.Progress(
                 scheduled,
                 isAtEnd ? parts.checkpoints.states().stored() : parts.execution.executed(),
                 !isAtEnd && !parts.isPrimary() && parts.permits(Mode.Permission.BLAME),
-                Math.max(awaitedTicks, Math.max(request, rejoin))));
+                Math.max(awaitedTicks, parts.budget.excusesWaiting() ? 0 : Math.max(request, rejoin))));
         // A replica that is behind holds requests that were executed long ago. A client that still waits says so
         // itself.
-        if (parts.permits(Mode.Permission.BLAME)) {
+        if (parts.permits(Mode.Permission.BLAME) && !parts.budget.excuses(request)) {
             oldest.ifPresent(wait -> parts.judge.onWaited(wait.ticks(), wait.request()));
         }
-        parts.judge.onWaited(rejoin, "a REJOIN");
+        parts.judge.onWaited(parts.budget.excuses(rejoin) ? 0 : rejoin, "a REJOIN");
         parts.judge.onWaited(awaitedTicks - ticksToAwaited, "a checkpoint");
         if (!parts.isPrimary() && parts.synchronizer.isActive() && parts.budget.isOverdrawn()) {
             parts.synchronizer.suspect("it orders more than the budget of this replica's USIG allows");

@@ -242,6 +242,16 @@ public final class RequestPool {
         }
     }
 
+    /** Whether this very request waits here, and so do all before it in its session. */
+    public boolean canOrder(Request request) {
+        RequestId id = request.id();
+        PendingSession waiting = sessions.get(new Key(id.client(), id.session()));
+        Verified<Request> held = waiting == null ? null : waiting.requests.get(id.number());
+        return held != null
+                && held.message().equals(request)
+                && waiting.requests.headMap(id.number()).size() == id.number() - waiting.next;
+    }
+
     /** Whether there is anything to propose. */
     public boolean hasReady() {
         return !ready.isEmpty();
