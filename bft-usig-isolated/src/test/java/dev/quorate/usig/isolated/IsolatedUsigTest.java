@@ -52,12 +52,6 @@ class IsolatedUsigTest extends UsigContract {
         return true;
     }
 
-    /** The others accept only a key that the lost one vouches for. */
-    @Override
-    protected boolean rejoinsAfterDiskLoss() {
-        return false;
-    }
-
     @Override
     protected int damagedPlaces() {
         return 16;

@@ -88,12 +88,6 @@ abstract class SwtpmContract extends UsigContract {
         return 16;
     }
 
-    /** The others accept no other key than the enrolled one. */
-    @Override
-    protected boolean rejoinsAfterDiskLoss() {
-        return false;
-    }
-
     @Override
     protected int damagedPlaces() {
         return 8;

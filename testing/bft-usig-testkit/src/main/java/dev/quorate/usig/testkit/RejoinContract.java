@@ -13,11 +13,13 @@ import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 
 /** A replica that has lost its store, and perhaps its USIG's directory, rejoins with a new epoch. These tests make the calls that it makes. */
@@ -31,32 +33,47 @@ public interface RejoinContract extends HasWorkbench {
 
     @Test
     default void aReplicaThatLostItsDiskRejoins() throws Exception {
-        assumeTrue(bench().rejoinsAfterDiskLoss(), "an administrator has to name its new USIG");
-        List<UsigContext> cluster = bench().cluster(2);
-        UsigIdentity before = use(cluster.get(0));
-
-        for (Path path : contents(cluster.get(0))) {
-            Files.delete(path);
-        }
-        bench().afterDiskLoss(cluster.get(0), cluster.get(1));
-
-        assertRejoins(cluster, before);
+        assertRejoinsAfter(Files::delete);
     }
 
     @Test
     default void aReplicaWhoseFilesAreDamagedRejoins() throws Exception {
-        assumeTrue(bench().rejoinsAfterDiskLoss(), "an administrator has to name its new USIG");
-        List<UsigContext> cluster = bench().cluster(2);
-        UsigIdentity before = use(cluster.get(0));
-
-        for (Path path : contents(cluster.get(0))) {
+        assertRejoinsAfter(path -> {
             if (Files.isRegularFile(path)) {
                 Files.write(path, Arrays.copyOf(Files.readAllBytes(path), (int) Files.size(path) / 2));
             }
+        });
+    }
+
+    /** A shared secret is spared, because an operator copies it from a peer. */
+    private void assertRejoinsAfter(ThrowingConsumer<Path> harm) throws Exception {
+        List<UsigContext> cluster = bench().cluster(2);
+        UsigContext own = cluster.get(0);
+        UsigContext peer = cluster.get(1);
+        UsigIdentity before = use(own);
+        UsigIdentity stranger = bench().provider().renew(peer, use(peer).epoch() + 2);
+        assumeTrue(
+                bench().provider().mayFollow(peer, before, stranger),
+                "the others accept no stranger, so an administrator has to name the USIG that replaces a lost one");
+
+        List<Path> shared = new ArrayList<>();
+        for (Path path : contents(own)) {
+            if (isSame(path, peer.directory().resolve(own.directory().relativize(path)))) {
+                shared.add(path);
+            } else if (shared.stream().noneMatch(file -> file.startsWith(path))) {
+                harm.accept(path);
+            }
         }
-        bench().afterDiskLoss(cluster.get(0), cluster.get(1));
+        bench().afterDiskLoss(own, peer);
 
         assertRejoins(cluster, before);
+    }
+
+    private static boolean isSame(Path file, Path other) throws IOException {
+        return Files.isRegularFile(file)
+                && Files.isRegularFile(other)
+                && Files.size(file) > 0
+                && Files.mismatch(file, other) < 0;
     }
 
     private UsigIdentity use(UsigContext context) throws IOException {
@@ -76,7 +93,7 @@ public interface RejoinContract extends HasWorkbench {
         }
     }
 
-    private void assertRejoins(List<UsigContext> cluster, UsigIdentity before) throws IOException {
+    private void assertRejoins(List<UsigContext> cluster, UsigIdentity before) throws Exception {
         Usig usig;
         try {
             usig = renewed(cluster.get(0), before.epoch() + 2);
@@ -89,7 +106,7 @@ public interface RejoinContract extends HasWorkbench {
         UsigIdentity now = usig.identity();
         assertThat(now.epoch()).as("the new epoch").isGreaterThanOrEqualTo(before.epoch() + 2);
         assertThat(bench().provider().mayFollow(cluster.get(1), before, now))
-                .as("mayFollow. If an administrator has to name the new USIG, override rejoinsAfterDiskLoss")
+                .as("mayFollow")
                 .isTrue();
         IssuedUi first = Workbench.create(usig, 1).get(0);
         assertThat(first.ui().counter()).isEqualTo(1);
@@ -98,13 +115,24 @@ public interface RejoinContract extends HasWorkbench {
                 .isTrue();
     }
 
-    private Usig renewed(UsigContext context, long epoch) throws IOException {
+    private Usig renewed(UsigContext context, long epoch) throws Exception {
         try {
             bench().open(context).close();
         } catch (UsigStateException e) {
             // A replica that has to rejoin expects this. Any other exception stops it.
         }
-        UsigIdentity made = UsigProvider.renewOrInit(bench().provider(), context, epoch);
+        UsigIdentity made;
+        try {
+            made = UsigProvider.renewOrInit(bench().provider(), context, epoch);
+        } catch (UsigStateException e) {
+            if (e.reason() != UsigStateException.Reason.UNREACHABLE) {
+                throw e;
+            }
+            // Its process has gone with its files. An operator makes them again, and starts it.
+            bench().stop(context);
+            made = bench().provider().renewForChange(context, epoch);
+            bench().start(context);
+        }
         return bench().open(context, Optional.of(new KnownCounter(made.epoch(), 0)));
     }
 }

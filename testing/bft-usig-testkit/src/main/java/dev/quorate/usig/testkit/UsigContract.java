@@ -127,18 +127,11 @@ public abstract class UsigContract
 
     /**
      * Does what your documentation asks of an operator whose replica has lost its USIG's directory, or all files in it, before the
-     * replica is started again: for example, copies a shared secret from {@code peer}. By default, nothing.
+     * replica is started again: by default, nothing. The tests spare the files that are the same at {@code peer},
+     * such as a shared secret.
      */
     protected void afterDiskLoss(UsigContext context, UsigContext peer) throws Exception {
         // Nothing, for one that needs nothing from others.
-    }
-
-    /**
-     * Whether a replica that has lost its USIG's directory rejoins by itself. Return false only if the others must not believe its new
-     * identity, so that an administrator has to name it. That skips the tests of a lost directory.
-     */
-    protected boolean rejoinsAfterDiskLoss() {
-        return true;
     }
 
     /**

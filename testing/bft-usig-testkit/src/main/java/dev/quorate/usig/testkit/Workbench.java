@@ -118,10 +118,6 @@ public final class Workbench {
         contract.afterDiskLoss(context, peer);
     }
 
-    boolean rejoinsAfterDiskLoss() {
-        return contract.rejoinsAfterDiskLoss();
-    }
-
     boolean survivesPowerLoss() {
         return contract.survivesPowerLoss();
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The contract, run on a USIG that breaks it. Not a test by itself, hence its name. */
-class BrokenUsig extends HmacContract {
+class BrokenUsig extends UsigContract {
     /** Set before it is run. */
     static volatile UsigProvider provider = new BrokenUsigProvider();
 

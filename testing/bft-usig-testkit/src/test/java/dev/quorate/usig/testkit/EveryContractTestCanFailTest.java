@@ -7,6 +7,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -71,6 +72,20 @@ class EveryContractTestCanFailTest {
         BrokenUsigProvider.defect = Defects.frugal(max);
 
         assertThat(failures(selectClass(BrokenUsig.class))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"aReplicaThatLostItsDiskRejoins", "aReplicaWhoseFilesAreDamagedRejoins"})
+    void aSharedSecretAndAnEnrolledKeyNeedNoHook(String test) {
+        assertThat(failures(selectMethod(BrokenUsig.class, test))).isEmpty();
+
+        BrokenUsigProvider.defect = new Defect() {
+            @Override
+            boolean mayFollow(UsigIdentity before, UsigIdentity now) {
+                return before.key().equals(now.key());
+            }
+        };
+        assertThat(failures(selectMethod(BrokenUsig.class, test))).isEmpty();
     }
 
     @Test

@@ -1,10 +1,16 @@
 package dev.quorate.usig.testkit;
 
+import dev.quorate.usig.UsigProvider;
+import dev.quorate.usig.software.HmacUsigProvider;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 @Tag("long")
-class HmacSyncedTest extends HmacContract {
+class HmacSyncedTest extends UsigContract {
+    @Override
+    protected UsigProvider provider() {
+        return new HmacUsigProvider();
+    }
 
     @Override
     protected Map<String, String> settings() {
