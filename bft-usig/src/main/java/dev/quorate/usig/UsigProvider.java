@@ -110,6 +110,8 @@ public interface UsigProvider {
     /**
      * What a party has to know before it accepts these settings, such as how long the device lasts, as lines for people. It names the
      * device if the directory has a USIG. The directory need not exist, and the device is not asked.
+     *
+     * @throws IllegalArgumentException if {@link #open} would refuse the settings. Commands then make no change that would stop the replicas
      */
     default List<String> describe(UsigContext context) throws IOException {
         return List.of();

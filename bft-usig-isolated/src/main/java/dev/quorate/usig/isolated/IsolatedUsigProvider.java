@@ -177,6 +177,12 @@ public final class IsolatedUsigProvider implements UsigProvider {
         }
     }
 
+    @Override
+    public List<String> describe(UsigContext context) {
+        inner(context);
+        return List.of();
+    }
+
     private static UsigContext inner(UsigContext context) {
         context.requireKnown(NAME, List.of(SOCKET));
         return new UsigContext(context.directory());

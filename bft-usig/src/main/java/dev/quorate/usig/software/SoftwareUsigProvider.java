@@ -109,6 +109,12 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         }
     }
 
+    @Override
+    public final List<String> describe(UsigContext context) {
+        modeOf(context);
+        return List.of();
+    }
+
     /** Two users of one counter would give out the same values. */
     private static DirectoryLock lock(Path directory) throws IOException {
         Path real = directory.toRealPath();

@@ -48,6 +48,15 @@ class SoftwareUsigTest {
     }
 
     @Test
+    void settingsThatWouldStopAReplicaAreRefusedWithoutAUsig() throws IOException {
+        assertThat(ed25519.describe(context("none", "log"))).isEmpty();
+        assertThatThrownBy(() -> ed25519.describe(context("none", "orderly")))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> hmac.describe(new UsigContext(folder, Map.of("burstUis", "100"))))
+                .hasMessageContaining("burstUis");
+    }
+
+    @Test
     void d1EveryByteOfTheHeaderIsChecked() throws IOException {
         UsigContext context = context("a", "volatile");
         hmac.init(context, 0);

@@ -51,6 +51,11 @@ public final class PretendDeviceProvider implements UsigProvider, UsigEnrolment 
     }
 
     @Override
+    public List<String> changeableSettings() {
+        return List.of("burst");
+    }
+
+    @Override
     public Optional<UsigEnrolment> enrolment() {
         return Optional.of(this);
     }

@@ -148,7 +148,7 @@ public record Enrolments(Path folder) {
     }
 
     /** An administrator's program may sign a change without having the provider. */
-    private static Optional<UsigProvider> providerOf(UsigConfig usigs) {
+    public static Optional<UsigProvider> providerOf(UsigConfig usigs) {
         try {
             return Optional.of(UsigChoice.of(usigs).find());
         } catch (CliException e) {
