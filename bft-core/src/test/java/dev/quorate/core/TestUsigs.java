@@ -7,6 +7,7 @@ import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigBudget;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
@@ -92,6 +93,7 @@ public final class TestUsigs {
         private long epoch;
         private long last;
         private boolean isFull;
+        private Optional<UsigBudget> budget = Optional.empty();
         /** Its last UI, if it is durable. */
         private List<IssuedUi> kept = List.of();
 
@@ -120,6 +122,15 @@ public final class TestUsigs {
         /** Whether it has no room for another identifier. */
         public void setFull(boolean full) {
             isFull = full;
+        }
+
+        public void setBudget(UsigBudget now) {
+            budget = Optional.of(now);
+        }
+
+        @Override
+        public Optional<UsigBudget> budget() {
+            return budget;
         }
 
         /** Starts a new epoch. */

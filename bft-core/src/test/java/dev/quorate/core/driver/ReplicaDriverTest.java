@@ -2,6 +2,10 @@ package dev.quorate.core.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
@@ -41,6 +45,7 @@ import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.usig.UsigBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -53,6 +58,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The driver around a protocol that wants what a test says. */
 class ReplicaDriverTest {
@@ -75,6 +81,7 @@ class ReplicaDriverTest {
     private final List<Effect> observed = new ArrayList<>();
     private final List<String> happened = new ArrayList<>();
     private final TestStore store = new TestStore();
+    private final TestUsigs.Counter counter = TestUsigs.of(0);
     /** What follows the jobs that were performed while the host was slow. */
     private final Deque<Runnable> afterJobs = new ArrayDeque<>();
 
@@ -267,6 +274,43 @@ class ReplicaDriverTest {
         assertThat(validation).isInstanceOf(Validation.Rejected.class);
     }
 
+    @Test
+    void aUiThatWaitsForAnEmptyReserveIsNoReasonForARestart() {
+        isSlow = true;
+        apply(new Effect.Certify(Digest.sha256()));
+        clockMillis += 300_000;
+        apply();
+
+        counter.setBudget(new UsigBudget(-1000, 5000, 1000));
+        assertThat(driver.health().health()).as("it has no peers").isEqualTo(ReplicaHealth.NO_QUORUM);
+        counter.setBudget(new UsigBudget(-999, 5000, 1000));
+        assertThat(driver.health().health()).isEqualTo(ReplicaHealth.HUNG);
+    }
+
+    @Test
+    void aSpentBudgetAndReserveAreLoggedOnceUntilTheBudgetIsAmpleAgain() {
+        Logger logger = (Logger) LoggerFactory.getLogger(UsigSteps.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            for (long left : new long[] {1, 0, 1, 0, -1000, -999, -1000, UsigBudget.MARGIN, 0}) {
+                counter.setBudget(new UsigBudget(left, 5000, 1000));
+                driver.usig().inspect();
+            }
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("has spent the budget of its USIG", "--usig-setting"),
+                        line -> assertThat(line).contains("has spent the reserve"),
+                        line -> assertThat(line).contains("has spent the budget"));
+    }
+
     private void endEpoch() {
         ClusterConfig next = ClusterChange.of(keys.config())
                 .limit(Limit.MAX_BATCH_REQUESTS, 7)
@@ -295,7 +339,7 @@ class ReplicaDriverTest {
 
     private final class Obedient extends TestPlatform {
         private Obedient() {
-            super(TestUsigs.of(0));
+            super(counter);
         }
 
         @Override
