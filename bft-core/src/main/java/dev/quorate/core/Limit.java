@@ -94,7 +94,16 @@ public enum Limit {
             0,
             1 << 30,
             "MiB",
-            "replaces the quota of a service that reads it, like the sample store; 0 for its own");
+            "replaces the quota of a service that reads it, like the sample store; 0 for its own"),
+    KEYED_CALL_MIB(
+            "keyedCallMib",
+            0,
+            0,
+            1 << 20,
+            "MiB",
+            "outcomes of calls with a key that are kept for one client; 0 refuses such calls"),
+    KEYED_CALL_SECONDS(
+            "keyedCallSeconds", 86_400, 1, 1 << 30, "s", "how long the outcome of a call with a key is kept at least");
 
     private final String configName;
     private final int defaultValue;

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 
 /** The values of every {@link Limit} for one cluster. Immutable. */
 public final class Limits {
@@ -33,6 +35,10 @@ public final class Limits {
     /** The budget of a call in a new cluster. Within it, a call fits into a heap of 512 MiB. */
     private static final Map<Limit, Integer> BUDGET = new EnumMap<>(Map.of(
             Limit.MAX_CALL_READS, 250_000, Limit.MAX_CALL_READ_BYTES, 32 << 20, Limit.MAX_CALL_NODE_BYTES, 64 << 20));
+
+    private static final int KEYED_CALL_MIB_OF_NEW_CLUSTER = 256;
+
+    private static final Set<Limit> FROM_LEVEL_3 = EnumSet.range(Limit.MAX_CALL_READS, Limit.KEYED_CALL_SECONDS);
 
     private static final Limits DEFAULTS = new Limits(new EnumMap<>(Limit.class));
 
@@ -69,14 +75,16 @@ public final class Limits {
         return new Limits(copy);
     }
 
-    /** These limits for a cluster that is founded at these versions: with a budget for calls if the level has one, and else without. */
+    /** These limits for a cluster that is founded at these versions: with a budget for calls and room for their keys, if the level has those. */
     Limits forNewCluster(Versions versions) {
+        Map<Limit, Integer> usual = new EnumMap<>(BUDGET);
+        usual.put(Limit.KEYED_CALL_MIB, KEYED_CALL_MIB_OF_NEW_CLUSTER);
         Limits limits = this;
-        for (Limit limit : BUDGET.keySet()) {
+        for (Limit limit : usual.keySet()) {
             if (!existsAt(limit, versions)) {
                 limits = limits.with(limit, 0);
             } else if (get(limit) == 0) {
-                limits = limits.with(limit, BUDGET.get(limit));
+                limits = limits.with(limit, usual.get(limit));
             }
         }
         return limits;
@@ -87,8 +95,7 @@ public final class Limits {
     }
 
     static boolean existsAt(Limit limit, Versions versions) {
-        return (!BUDGET.containsKey(limit) && limit != Limit.QUOTA_MIB)
-                || versions.has(Versions.Feature.CONTAINED_CALLS);
+        return !FROM_LEVEL_3.contains(limit) || versions.has(Versions.Feature.CONTAINED_CALLS);
     }
 
     @SuppressWarnings("EnumOrdinal") // Only an index in memory.

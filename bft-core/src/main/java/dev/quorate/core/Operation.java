@@ -81,6 +81,11 @@ public final class Operation {
                 client, sequenceNumber, bytes, agreed, index, serviceVersion, Objects.requireNonNull(others));
     }
 
+    /** The operation that this one wraps. */
+    Operation withBytes(Bytes inner) {
+        return new Operation(client, sequenceNumber, inner, agreed, index, serviceVersion, rules);
+    }
+
     /** The level and the limits that are in force at its position. */
     public CallRules rules() {
         return rules;

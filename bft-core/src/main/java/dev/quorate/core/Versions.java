@@ -33,7 +33,9 @@ public record Versions(int level, int service) {
         /** Level 3: a replica recognises a fast read that is sent again, so a client can wait for a slow one. */
         REPEATED_READS(3),
         /** Level 3: the configuration lists the ids of revoked clients. */
-        REVOKED_CLIENTS(3);
+        REVOKED_CLIENTS(3),
+        /** Level 3: a call may have a {@linkplain CallKey key}, which makes it safe to repeat. */
+        KEYED_CALLS(3);
 
         private final int level;
 

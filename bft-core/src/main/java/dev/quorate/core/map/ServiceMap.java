@@ -141,6 +141,17 @@ public final class ServiceMap {
         }
     }
 
+    /** Writes entries of the library's own, beside an operation. No limit can fail that, and no watch sees it. */
+    public void keepBooks(SequenceNumber at, Consumer<StateMap> books) throws Exception {
+        try (Pins.Pin pin = store.pin()) {
+            Transaction transaction = Transaction.migrating(tree, at, this::spillWithin, pin);
+            commit(transaction, pin, () -> {
+                books.accept(transaction);
+                return null;
+            });
+        }
+    }
+
     /** Keeps the writes of a transaction, unless its body throws. */
     private <T> T commit(Transaction transaction, Pins.Pin beginning, Callable<T> body) throws Exception {
         Tree before = tree;

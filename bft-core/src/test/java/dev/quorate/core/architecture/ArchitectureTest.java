@@ -208,6 +208,7 @@ class ArchitectureTest {
                     "a replica that is started from a folder has its store there"),
             Map.entry("ReplicaStatus -> storage.Durability", "an operator sees what a replica's store promises"),
             Map.entry("MapService -> map.ServiceMap", "it holds the map, also outside a replica"),
+            Map.entry("KeyedCalls -> map.ServiceMap", "outcomes are written beside the call, which may be undone"),
             Map.entry("StateProof -> proof.ProofContent", "a proof is decoded without a runtime"),
             Map.entry("StateProof -> proof.ProofChecker", "and checked without one"),
             Map.entry("Replica -> runtime.ReplicaObserver", "a recorder is told all that a replica does"),

@@ -57,7 +57,7 @@ class LevelsTest {
     private static final List<String> SEALED = List.of(
             "5701d871934ac05fe2dcba07739cca5d95878dbf2355e0a32b75abbe47c72a6c",
             "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52",
-            "4951c4c454c9e0a201c088a0da37612349a142e2b995c683a74474c8367f0e4e");
+            "8d1208a689028bec7f535b23ef20c2a5a5c5401a96b48c5a2e2431a2525c7406");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -11,6 +12,7 @@ import dev.quorate.core.ReadResult;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.Versions;
 import dev.quorate.sample.kv.KvOperation.Fill;
 import dev.quorate.sample.kv.KvOperation.Get;
 import dev.quorate.sample.kv.KvOperation.Migrate;
@@ -35,6 +37,7 @@ public final class KeyValueStore extends MapService {
     private final Migration migration;
     private final boolean permitsFill;
     private final boolean beginsOnMap;
+    private final KeyedCalls keyed = new KeyedCalls(this, KvLayout.OUTCOMES);
 
     /** A store in the old form that holds at most {@link KvLimits#DEFAULT_STORE_BYTES}. */
     public KeyValueStore() {
@@ -79,7 +82,7 @@ public final class KeyValueStore extends MapService {
 
     @Override
     public Optional<String> methodOf(Operation operation) {
-        return OperationFormat.nameOf(operation.bytes());
+        return OperationFormat.nameOf(KeyedCalls.withoutKey(operation).bytes());
     }
 
     /** Whether all entries are in the map. Any thread may call this. */
@@ -134,7 +137,8 @@ public final class KeyValueStore extends MapService {
     /** The cluster may have set another quota. A store on the heap ignores it, because its heap was sized for the first one. */
     private Entries entries(Operation operation, StateMap state) {
         long quota = (long) operation.rules().limits().get(Limit.QUOTA_MIB) << 20;
-        return new Entries(migration.over(state), quota > 0 && isMigrated() ? quota : maxStoreBytes);
+        StateMap own = operation.rules().has(Versions.Feature.KEYED_CALLS) ? keyed.withoutOutcomes(state) : state;
+        return new Entries(migration.over(own), quota > 0 && isMigrated() ? quota : maxStoreBytes);
     }
 
     @Override
@@ -166,7 +170,7 @@ public final class KeyValueStore extends MapService {
     @Override
     public byte[] execute(Operation operation) {
         try {
-            return super.execute(operation);
+            return isMigrated() ? keyed.execute(operation, super::execute) : super.execute(operation);
         } catch (RuntimeException e) {
             throw e;
         } catch (OperationRefusedException e) {

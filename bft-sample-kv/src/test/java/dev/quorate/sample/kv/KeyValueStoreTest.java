@@ -3,6 +3,8 @@ package dev.quorate.sample.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
@@ -10,6 +12,8 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReadResult;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
@@ -37,7 +41,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -74,6 +80,39 @@ class KeyValueStoreTest {
                 .isInstanceOf(KvResult.Refused.class);
         assertThat(ResultFormat.decode(Bytes.wrap(KeyValueStore.onMap(500).execute(raised))))
                 .isEqualTo(new KvResult.Done());
+    }
+
+    @Test
+    void outcomesOfCallsWithAKeyAreNoEntries() throws Exception {
+        BftClient local = new BftClient() {
+            @Override
+            public CompletableFuture<byte[]> invoke(byte[] operation) {
+                return CompletableFuture.completedFuture(
+                        store.execute(new Operation(new ClientId(0), new SequenceNumber(1), Bytes.wrap(operation))
+                                .withRules(CallRules.newest())));
+            }
+
+            @Override
+            public CompletableFuture<byte[]> read(byte[] operation) {
+                return invoke(operation);
+            }
+
+            @Override
+            public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+                return Map.of();
+            }
+
+            @Override
+            public void close() {}
+        };
+        KvClient once = new KvClient(new CallKey("first").on(local));
+        KvClient kv = new KvClient(local);
+        Bytes key = Bytes.fromHex("01");
+
+        assertThat(once.compareAndSet(key, Optional.empty(), key).get()).isTrue();
+        assertThat(once.compareAndSet(key, Optional.empty(), key).get()).isTrue();
+        assertThat(kv.size().get()).isOne();
+        assertThat(kv.scan(Bytes.EMPTY, Optional.empty(), 10).get().entries()).hasSize(1);
     }
 
     @Test

@@ -138,9 +138,12 @@ final class HostedObjects {
         if (!call.signature().isReadOnly()) {
             lastChanged = operation.sequenceNumber();
         }
-        byte[] reply = run(call, operation, state, true);
+        return run(call, operation, state, true);
+    }
+
+    /** After each operation. */
+    void noteUseOf(StateMap state) {
         isMapInUse = state.size() > 0;
-        return reply;
     }
 
     ReadResult read(Operation operation, StateMap state) throws Exception {
@@ -258,7 +261,7 @@ final class HostedObjects {
             object.keep();
         }
         lastChanged = at.isAfter(lastChanged) ? at : lastChanged;
-        isMapInUse = state.size() > 0;
+        noteUseOf(state);
     }
 
     // --- proofs and watches

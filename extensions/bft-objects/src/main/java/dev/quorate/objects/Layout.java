@@ -25,6 +25,7 @@ import java.util.Optional;
  * 0, collection id            its {@link Census}
  * 1, version id               the declaration of a version: "Accounts.balances StoredMap&lt;String, Long&gt;"
  * 2, collection id, 0, key    version id, value
+ * 3, …                        the outcomes of calls with a key
  * </pre>
  *
  * <p>A collection's id is a digest of its name and key type, and a version's id is a digest of its declaration. So every value names
@@ -33,6 +34,7 @@ import java.util.Optional;
 final class Layout<K, V> {
     static final int VERSION_BYTES = 12;
     static final Bytes CENSUSES = Bytes.wrap(new byte[] {0});
+    static final Bytes OUTCOMES = Bytes.wrap(new byte[] {3});
 
     private static final byte DECLARATION = 1;
     private static final byte ENTRY = 2;

@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.objects.codec.UnfitException;
 import java.lang.reflect.InvocationHandler;
@@ -68,6 +69,24 @@ public final class ObjectClient {
         }
         return view.cast(Proxy.newProxyInstance(
                 view.getClassLoader(), new Class<?>[] {view}, new Handler(view, signatures, client)));
+    }
+
+    /**
+     * What the first call with a {@link CallKey} has returned; null if its method returns nothing.
+     *
+     * @throws Exception what the call has thrown
+     * @throws UnfitException unless the interface has exactly one method of that name. Repeat the call instead
+     */
+    public static Object resultOf(Class<?> type, CallKey.Outcome outcome) throws Exception {
+        byte[] result = outcome.result();
+        List<Signature> named = Signature.of(type).stream()
+                .filter(signature -> signature.name().equals(outcome.method()))
+                .toList();
+        if (named.size() != 1) {
+            throw new UnfitException(type.getSimpleName() + " has " + named.size() + " methods for " + outcome.method()
+                    + ": repeat the call to get its result");
+        }
+        return named.get(0).answer(result);
     }
 
     private record Handler(Class<?> view, Map<Method, Signature> signatures, BftClient client)

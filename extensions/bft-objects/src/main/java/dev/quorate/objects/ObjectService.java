@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -56,6 +57,7 @@ import java.util.function.Supplier;
  */
 public sealed class ObjectService extends MapService permits PredictingObjects {
     private final HostedObjects objects;
+    private final KeyedCalls keyed = new KeyedCalls(this, Layout.OUTCOMES);
     /** Null outside of simulations. */
     private RestoredTwin twin;
 
@@ -188,6 +190,14 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     final byte[] transact(Operation operation) throws Exception {
         try {
+            return keyed.execute(operation, this::transactWithoutKey);
+        } finally {
+            objects.noteUseOf(state());
+        }
+    }
+
+    private byte[] transactWithoutKey(Operation operation) throws Exception {
+        try {
             return super.execute(objects.forTransaction(operation));
         } catch (HostedObject.Declared e) {
             return e.reply;
@@ -201,7 +211,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     public final Optional<String> methodOf(Operation operation) {
-        return objects.methodOf(operation.bytes());
+        return objects.methodOf(KeyedCalls.withoutKey(operation).bytes());
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.Optional;
  * How the store lays out its entries in the {@link StateMap}. A client needs this to read proofs.
  *
  * <p>A key in the map is the byte 1 and then the user's key. Its value is the position at which it was written (8 bytes,
- * big-endian) and then the user's value. The only other key is {@link #LAST_REMOVAL}.
+ * big-endian) and then the user's value. The only other keys are {@link #LAST_REMOVAL}, and those under {@link #OUTCOMES}.
  */
 public final class KvLayout {
     /**
@@ -18,6 +18,9 @@ public final class KvLayout {
      * entries: in a store that has not migrated, a key may exist although the map lacks it.
      */
     public static final Bytes LAST_REMOVAL = Bytes.fromHex("00");
+
+    /** What the keys begin with under which {@link dev.quorate.core.KeyedCalls} keeps outcomes. They come before all entries. */
+    public static final Bytes OUTCOMES = Bytes.fromHex("0001");
 
     /** How much longer an entry is in the map than the user's key and value. */
     public static final int EXTRA_BYTES = 1 + Long.BYTES;

@@ -1,0 +1,133 @@
+package dev.quorate.core;
+
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Makes a call safe to repeat. After a timeout or a crash, or from another process of the same client, a call with the same key gets
+ * the outcome of the first one, and runs only once. The same key with other arguments is refused.
+ *
+ * <pre>{@code
+ * Accounts accounts = ObjectClient.of(Accounts.class, new CallKey(order.id()).on(client));
+ * long booking = accounts.transfer(transfer);
+ * }</pre>
+ *
+ * <p>Replicated objects and the sample store understand keys, and so does every service that uses {@link KeyedCalls}. Each client has
+ * its own keys. Outcomes are kept for {@link Limit#KEYED_CALL_SECONDS}, and later the key counts as new.
+ *
+ * @param text from 1 to {@value #MAX_BYTES} bytes in UTF-8
+ */
+public record CallKey(String text) {
+    public static final int MAX_BYTES = 255;
+
+    /** @throws IllegalArgumentException if the text is empty, too long, or no valid Unicode */
+    public CallKey {
+        int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes == 0
+                || bytes > MAX_BYTES
+                || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new IllegalArgumentException("a call's key is a text of 1 to " + MAX_BYTES + " bytes");
+        }
+    }
+
+    /**
+     * What became of the first call with a key. Immutable.
+     *
+     * @param method what {@link ReplicatedService#methodOf} has called it; may be empty
+     * @param time the agreed time at which it ran
+     * @param value the result, or the reason of a refusal
+     */
+    public record Outcome(String method, Instant time, Kind kind, Bytes value) {
+        /** How the call ended. */
+        public enum Kind {
+            RETURNED,
+            REFUSED,
+            FAILED
+        }
+
+        /** The result. Throws the {@link InvocationException} that the call threw. */
+        public byte[] result() {
+            return switch (kind) {
+                case RETURNED -> value.toArray();
+                case REFUSED -> throw InvocationException.refused(value.toArray());
+                case FAILED ->
+                    throw new InvocationException(
+                            InvocationException.Reason.SERVICE_FAILED, "the service failed in this call");
+            };
+        }
+    }
+
+    /** A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing. */
+    public BftClient on(BftClient client) {
+        return new Keyed(this, client);
+    }
+
+    /**
+     * Asks for the outcome. It is empty if no call with this key has run within the time for which outcomes are kept. One that is still
+     * under way may run later, so only repeating the call settles it.
+     */
+    public CompletableFuture<Optional<Outcome>> outcome(BftClient client) {
+        return send(client, KeyedFormat.question(digest())).thenApply(KeyedFormat::answer);
+    }
+
+    /** Whether a call was refused because its key had been used for another call. */
+    public static boolean isConflict(InvocationException failure) {
+        return KeyedCalls.CONFLICT.equals(failure.getMessage());
+    }
+
+    /** Whether a call was refused because no more outcomes can be kept for its client. The key is still unused. */
+    public static boolean isOverQuota(InvocationException failure) {
+        return KeyedCalls.OVER_QUOTA.equals(failure.getMessage());
+    }
+
+    private Digest digest() {
+        return Digest.sha256(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static CompletableFuture<byte[]> send(BftClient client, byte[] operation) {
+        return isTooOld(client)
+                ? CompletableFuture.failedFuture(InvocationException.refused(
+                        "Calls with a key need level 3: raise the cluster's level".getBytes(StandardCharsets.UTF_8)))
+                : client.invoke(operation);
+    }
+
+    private static boolean isTooOld(BftClient client) {
+        try {
+            return !client.cluster().versions().has(Versions.Feature.KEYED_CALLS);
+        } catch (UnsupportedOperationException e) {
+            return false; // Its service refuses what it does not know.
+        }
+    }
+
+    private record Keyed(CallKey key, BftClient client) implements BftClient {
+        @Override
+        public CompletableFuture<byte[]> invoke(byte[] operation) {
+            return send(client, KeyedFormat.call(key.digest(), operation));
+        }
+
+        @Override
+        public CompletableFuture<byte[]> read(byte[] operation) {
+            return client.read(operation);
+        }
+
+        @Override
+        public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+            return client.inspect();
+        }
+
+        @Override
+        public ClusterConfig cluster() {
+            return client.cluster();
+        }
+
+        @Override
+        public void close() {
+            // The client stays open for other calls.
+        }
+    }
+}

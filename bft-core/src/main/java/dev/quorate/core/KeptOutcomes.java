@@ -1,0 +1,138 @@
+package dev.quorate.core;
+
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Optional;
+
+/**
+ * The outcomes of calls with a key, in a service's map. All keys begin with a prefix that the service leaves alone.
+ *
+ * <pre>
+ * prefix, 0                           the number and the bytes of all these entries, this one included (8 each)
+ * prefix, 1, client (4)               what the client's outcomes weigh (8)
+ * prefix, 2, client, key, piece (4)   the SHA-256 of the operation and then its outcome, in pieces that fit into a value
+ * prefix, 3, time (8), client, key    what that outcome weighs (8). The oldest comes first
+ * </pre>
+ */
+record KeptOutcomes(StateMap map, Bytes prefix) {
+    private static final int TOTALS = 0;
+    private static final int USE = 1;
+    private static final int PIECE = 2;
+    private static final int AGE = 3;
+
+    /** About what the entries of an outcome take beside it. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private static final int ID_BYTES = Integer.BYTES + Digest.LENGTH;
+
+    /** Names one key of one client. */
+    static Bytes id(ClientId client, Bytes key) {
+        return Bytes.wrap(ByteBuffer.allocate(ID_BYTES)
+                .putInt(client.value())
+                .put(key.unsafeBuffer())
+                .array());
+    }
+
+    Optional<Bytes> find(Bytes id) {
+        ByteArrayOutputStream whole = new ByteArrayOutputStream();
+        pieces(id).forEach(piece -> whole.writeBytes(piece.value().unsafeArray()));
+        return whole.size() == 0 ? Optional.empty() : Optional.of(Bytes.wrap(whole.toByteArray()));
+    }
+
+    private Iterable<StateMap.Entry> pieces(Bytes id) {
+        return map.range(key(PIECE, id, number(0)), Optional.of(key(PIECE, id, number(Integer.MAX_VALUE))));
+    }
+
+    /** What the outcomes of the client of this id weigh. */
+    long usedBytes(Bytes id) {
+        return map.get(useKey(id)).map(used -> used.unsafeBuffer().getLong()).orElse(0L);
+    }
+
+    void add(Bytes id, Instant time, byte[] content) {
+        counted(() -> {
+            for (int from = 0; from < content.length; from += StateMap.MAX_VALUE_BYTES) {
+                map.put(
+                        key(PIECE, id, number(from / StateMap.MAX_VALUE_BYTES)),
+                        Bytes.wrap(content, from, Math.min(StateMap.MAX_VALUE_BYTES, content.length - from)));
+            }
+            long weight = (long) content.length + OVERHEAD_BYTES;
+            map.put(key(AGE, longs(time.toEpochMilli()), id), longs(weight));
+            map.put(useKey(id), longs(usedBytes(id) + weight));
+        });
+    }
+
+    /** Removes the oldest outcomes from before this time, of any client, but no more than {@code most}. */
+    void removeBefore(Instant time, int most) {
+        Iterator<StateMap.Entry> oldest = map.range(
+                        key(AGE, longs(0)), Optional.of(key(AGE, longs(Math.max(0, time.toEpochMilli())))))
+                .iterator();
+        if (oldest.hasNext()) {
+            counted(() -> {
+                for (int left = most; left > 0 && oldest.hasNext(); left--) {
+                    remove(oldest.next());
+                }
+            });
+        }
+    }
+
+    private void remove(StateMap.Entry age) {
+        Bytes id = age.key().last(ID_BYTES);
+        pieces(id).forEach(piece -> map.delete(piece.key()));
+        map.delete(age.key());
+        long used = usedBytes(id) - age.value().unsafeBuffer().getLong();
+        if (used == 0) {
+            map.delete(useKey(id));
+        } else {
+            map.put(useKey(id), longs(used));
+        }
+    }
+
+    /** Makes writes, and adds them to the totals. */
+    private void counted(Runnable writes) {
+        Totals before = totals();
+        long entries = map.size();
+        long bytes = map.bytes();
+        if (before.entries() == 0) {
+            map.put(key(TOTALS), longs(0, 0));
+        }
+        writes.run();
+        map.put(key(TOTALS), longs(before.entries() + map.size() - entries, before.bytes() + map.bytes() - bytes));
+    }
+
+    /** The share of these entries in {@link StateMap#size} and {@link StateMap#bytes}. */
+    record Totals(long entries, long bytes) {}
+
+    Totals totals() {
+        return map.get(key(TOTALS))
+                .map(Bytes::unsafeBuffer)
+                .map(in -> new Totals(in.getLong(), in.getLong()))
+                .orElse(new Totals(0, 0));
+    }
+
+    private Bytes useKey(Bytes id) {
+        return key(USE, number(id.unsafeBuffer().getInt()));
+    }
+
+    private Bytes key(int kind, Bytes... parts) {
+        ByteArrayOutputStream key = new ByteArrayOutputStream();
+        key.writeBytes(prefix.unsafeArray());
+        key.write(kind);
+        Arrays.stream(parts).forEach(part -> key.writeBytes(part.unsafeArray()));
+        return Bytes.wrap(key.toByteArray());
+    }
+
+    private static Bytes number(int value) {
+        return Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
+    }
+
+    private static Bytes longs(long... values) {
+        ByteBuffer out = ByteBuffer.allocate(values.length * Long.BYTES);
+        Arrays.stream(values).forEach(out::putLong);
+        return Bytes.wrap(out.array());
+    }
+}

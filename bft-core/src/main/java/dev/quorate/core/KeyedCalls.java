@@ -1,0 +1,192 @@
+package dev.quorate.core;
+
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.sample.kv.KvResult.Entry;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Lets a {@link MapService} understand calls with a {@link CallKey}. It keeps their outcomes in the service's map.
+ *
+ * <pre>{@code
+ * private final KeyedCalls keyed = new KeyedCalls(this, Bytes.fromHex("ff"));
+ *
+ * public byte[] execute(Operation operation) throws Exception {
+ *     return keyed.execute(operation, super::execute);
+ * }
+ * }</pre>
+ *
+ * <p>Every outcome is kept, even a refusal: otherwise a delayed copy of the call could still take effect after its caller was told no.
+ */
+public final class KeyedCalls {
+    static final String CONFLICT = "This key was used for another call. Give each call a key of its own";
+    static final String OVER_QUOTA =
+            "No more outcomes of calls with a key can be kept for this client, so the call has not run. Wait until old ones expire, or raise keyedCallMib";
+
+    /** More than a call adds, so that old outcomes go. */
+    private static final int EXPIRED_FOR_EACH_CALL = 4;
+
+    /** For a client that has no room left. Its own old outcomes may wait behind those of others. */
+    private static final int EXPIRED_WHEN_FULL = 1024;
+
+    /** How the service executes an operation without a key. */
+    @FunctionalInterface
+    public interface Execution {
+        byte[] execute(Operation operation) throws Exception;
+    }
+
+    private final MapService service;
+    private final Bytes prefix;
+
+    /** @param prefix no key of the service begins with it, and it never changes */
+    public KeyedCalls(MapService service, Bytes prefix) {
+        this.service = service;
+        this.prefix = prefix;
+    }
+
+    /** The call without its key; any other operation as it is. For {@link ReplicatedService#methodOf}. */
+    public static Operation withoutKey(Operation operation) {
+        return request(operation)
+                .flatMap(KeyedFormat.Request::call)
+                .map(operation::withBytes)
+                .orElse(operation);
+    }
+
+    private static Optional<KeyedFormat.Request> request(Operation operation) {
+        return operation.rules().has(Versions.Feature.KEYED_CALLS)
+                ? KeyedFormat.request(operation.bytes())
+                : Optional.empty();
+    }
+
+    /** Executes an operation, unless its key has an outcome already. Passes on every operation that has no key. */
+    public byte[] execute(Operation operation, Execution execution) throws Exception {
+        Optional<KeyedFormat.Request> request = request(operation);
+        if (request.isEmpty()) {
+            return execution.execute(operation);
+        }
+        Bytes id = KeptOutcomes.id(operation.client(), request.get().key());
+        expire(operation, id);
+        Optional<Bytes> kept = outcomes(service.state()).find(id);
+        if (request.get().call().isEmpty()) {
+            return kept.map(KeyedCalls::outcomeIn).orElse(new byte[0]);
+        }
+        Operation call = operation.withBytes(request.get().call().get());
+        if (kept.isPresent()) {
+            return repeat(call, kept.get());
+        } else if (isFull(operation, id)) {
+            throw new OperationRefusedException(OVER_QUOTA);
+        }
+        return executeFirst(call, id, execution);
+    }
+
+    private void expire(Operation operation, Bytes id) throws Exception {
+        Instant oldest =
+                operation.time().minusSeconds(operation.rules().limits().get(Limit.KEYED_CALL_SECONDS));
+        int most = isFull(operation, id) ? EXPIRED_WHEN_FULL : EXPIRED_FOR_EACH_CALL;
+        service.serviceMap()
+                .keepBooks(operation.sequenceNumber(), map -> outcomes(map).removeBefore(oldest, most));
+    }
+
+    private boolean isFull(Operation operation, Bytes id) {
+        return outcomes(service.state()).usedBytes(id)
+                >= (long) operation.rules().limits().get(Limit.KEYED_CALL_MIB) << 20;
+    }
+
+    private byte[] executeFirst(Operation call, Bytes id, Execution execution) throws Exception {
+        byte[] result;
+        try {
+            result = Objects.requireNonNull(execution.execute(call), "the service returned null");
+        } catch (OperationRefusedException e) {
+            keep(call, id, CallKey.Outcome.Kind.REFUSED, e.reason());
+            throw e;
+        } catch (Exception e) {
+            keep(call, id, CallKey.Outcome.Kind.FAILED, new byte[0]);
+            throw e;
+        }
+        keep(call, id, CallKey.Outcome.Kind.RETURNED, result);
+        return result;
+    }
+
+    private void keep(Operation call, Bytes id, CallKey.Outcome.Kind kind, byte[] value) throws Exception {
+        // A result that is too large for its client stays too large.
+        Bytes cut = Bytes.wrap(value, 0, Math.min(value.length, call.rules().maxResultBytes() + 1));
+        byte[] outcome = KeyedFormat.encode(new CallKey.Outcome(methodOf(call), call.time(), kind, cut));
+        byte[] content = ByteBuffer.allocate(Digest.LENGTH + outcome.length)
+                .put(Digest.sha256(call.bytes()).toArray())
+                .put(outcome)
+                .array();
+        service.serviceMap()
+                .keepBooks(call.sequenceNumber(), map -> outcomes(map).add(id, call.time(), content));
+    }
+
+    private String methodOf(Operation call) {
+        try {
+            return service.methodOf(call).orElse("");
+        } catch (RuntimeException e) {
+            return ""; // The call has run, so its outcome must be kept in any case.
+        }
+    }
+
+    private static byte[] repeat(Operation call, Bytes kept) throws OperationRefusedException {
+        if (!Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH)
+                .equals(Digest.sha256(call.bytes()).toBytes())) {
+            throw new OperationRefusedException(CONFLICT);
+        }
+        CallKey.Outcome first = KeyedFormat.answer(outcomeIn(kept)).orElseThrow();
+        return switch (first.kind()) {
+            case RETURNED -> first.value().toArray();
+            case REFUSED -> throw new OperationRefusedException(first.value().toArray());
+            case FAILED ->
+                throw new IllegalStateException("the first call with this key has failed, at " + first.time());
+        };
+    }
+
+    private static byte[] outcomeIn(Bytes kept) {
+        return kept.last(kept.length() - Digest.LENGTH).toArray();
+    }
+
+    private KeptOutcomes outcomes(StateMap map) {
+        return new KeptOutcomes(map, prefix);
+    }
+
+    /** A view of the map whose {@link StateMap#size} and {@link StateMap#bytes} leave out the outcomes. Its ranges do not. */
+    public StateMap withoutOutcomes(StateMap map) {
+        KeptOutcomes.Totals totals = outcomes(map).totals();
+        return totals.entries() == 0 ? map : new Others(map, totals);
+    }
+
+    private record Others(StateMap map, KeptOutcomes.Totals outcomes) implements StateMap {
+        @Override
+        public Optional<Bytes> get(Bytes key) {
+            return map.get(key);
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value) {
+            map.put(key, value);
+        }
+
+        @Override
+        public boolean delete(Bytes key) {
+            return map.delete(key);
+        }
+
+        @Override
+        public Iterable<Entry> range(Bytes from, Optional<Bytes> to) {
+            return map.range(from, to);
+        }
+
+        @Override
+        public long size() {
+            return map.size() - outcomes.entries();
+        }
+
+        @Override
+        public long bytes() {
+            return map.bytes() - outcomes.bytes();
+        }
+    }
+}

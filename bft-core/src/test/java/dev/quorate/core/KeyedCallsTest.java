@@ -1,0 +1,155 @@
+package dev.quorate.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeyedCallsTest {
+    private static final Bytes COUNT = Bytes.fromHex("01");
+    /** The SHA-256 of "a". */
+    private static final String KEY = "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb";
+
+    private static final Duration DAY = Duration.ofDays(1);
+
+    /** Counts its calls. An operation says how the call ends, or how long its result is. */
+    private static final class Counter extends MapService {
+        private final KeyedCalls keyed = new KeyedCalls(this, Bytes.fromHex("ff"));
+        private int runs;
+
+        @Override
+        public byte[] execute(Operation operation) throws Exception {
+            return keyed.execute(operation, super::execute);
+        }
+
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) throws OperationRefusedException {
+            state.put(COUNT, Bytes.wrap(new byte[] {(byte) ++runs}));
+            if (operation.asString().equals("refuse")) {
+                throw new OperationRefusedException("no");
+            }
+            byte[] result = new byte[Integer.parseInt(operation.asString())];
+            Arrays.fill(result, (byte) runs);
+            return result;
+        }
+    }
+
+    private final Counter service = new Counter();
+    private CallRules rules =
+            new CallRules(3, Limits.defaults().with(Limit.KEYED_CALL_MIB, 4).with(Limit.MAX_RESULT_BYTES, 4 << 20));
+    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private SequenceNumber position = SequenceNumber.ZERO;
+
+    private byte[] execute(int client, byte[] bytes) throws Exception {
+        position = position.next();
+        AgreedValues agreed = new AgreedValues(now, Bytes.EMPTY, Bytes.EMPTY);
+        return service.execute(
+                new Operation(new ClientId(client), position, Bytes.wrap(bytes), agreed, 0).withRules(rules));
+    }
+
+    private byte[] call(int client, String key, String operation) throws Exception {
+        return execute(client, KeyedFormat.call(Digest.sha256(key.getBytes(UTF_8)), operation.getBytes(UTF_8)));
+    }
+
+    private Optional<CallKey.Outcome> outcome(String key) throws Exception {
+        return KeyedFormat.answer(execute(0, KeyedFormat.question(Digest.sha256(key.getBytes(UTF_8)))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "1", "2500000"})
+    void aRepeatedCallGetsTheFirstResultOfAnySize(String size) throws Exception {
+        byte[] first = call(0, "a", size);
+
+        assertThat(Arrays.equals(call(0, "a", size), first)).isTrue();
+        assertThat(outcome("a").orElseThrow().value().length()).isEqualTo(first.length);
+        assertThat(service.runs).isOne();
+    }
+
+    @Test
+    void refusalsAndFailuresAreKeptThoughTheirWritesAreNot() throws Exception {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> call(0, "a", "refuse"))
+                    .isInstanceOfSatisfying(
+                            OperationRefusedException.class,
+                            refusal ->
+                                    assertThat(refusal.reason()).asString(UTF_8).isEqualTo("no"));
+            assertThatThrownBy(() -> call(0, "b", "no number")).isInstanceOf(RuntimeException.class);
+        }
+
+        assertThat(service.runs).isEqualTo(2);
+        assertThat(outcome("b").orElseThrow().kind()).isEqualTo(CallKey.Outcome.Kind.FAILED);
+        assertThat(service.keyed.withoutOutcomes(service.state()).size()).isZero();
+        assertThat(service.keyed.withoutOutcomes(service.state()).bytes()).isZero();
+    }
+
+    @Test
+    void aKeyIsForOneCallOfOneClient() throws Exception {
+        call(0, "a", "1");
+
+        assertThatThrownBy(() -> call(0, "a", "2")).hasMessage(KeyedCalls.CONFLICT);
+        assertThat(call(1, "a", "2")).containsExactly(2, 2);
+    }
+
+    @Test
+    void aFullClientIsRefusedUntilItsOutcomesExpireAndLosesNone() throws Exception {
+        call(0, "a", "3000000");
+        call(0, "b", "3000000");
+        now = now.plus(DAY);
+
+        assertThatThrownBy(() -> call(0, "c", "1")).hasMessage(KeyedCalls.OVER_QUOTA);
+        assertThat(call(0, "a", "3000000")[0]).isOne();
+        assertThat(call(1, "c", "1")).as("another client").containsExactly(3);
+
+        now = now.plusMillis(1);
+        assertThat(call(0, "c", "1")).containsExactly(4);
+        assertThat(outcome("a")).isEmpty();
+    }
+
+    @Test
+    void theOutcomesOfAClientThatHasLeftGoToo() throws Exception {
+        for (int key = 0; key < 10; key++) {
+            call(1, "key " + key, "1");
+        }
+        now = now.plus(DAY.multipliedBy(2));
+
+        for (int question = 0; question < 3; question++) {
+            outcome("any");
+        }
+
+        assertThat(service.state().size()).as("the count and the totals").isEqualTo(2);
+    }
+
+    @Test
+    void belowLevel3AKeyMeansNothing() {
+        rules = CallRules.FIRST;
+
+        assertThatThrownBy(() -> call(0, "a", "1")).isInstanceOf(NumberFormatException.class);
+        assertThat(service.state().size()).isZero();
+    }
+
+    @Test
+    void theFormatsStay() throws Exception {
+        call(7, "a", "1");
+
+        assertThat(Bytes.wrap(KeyedFormat.call(Digest.sha256(new byte[] {'a'}), new byte[] {'1'}))
+                        .toHex())
+                .isEqualTo("e7a41c90d35b6f28b1c4097e5ad2f38601" + KEY + "31");
+        assertThat(service.state().range(Bytes.fromHex("ff"), Optional.empty()))
+                .map(entry -> entry.key().toHex() + " " + entry.value().toHex())
+                .containsExactly(
+                        "ff00 000000000000000400000000000000ab",
+                        "ff0100000007 00000000000000ab",
+                        "ff0200000007" + KEY
+                                + "00000000 6b86b273ff34fce19d6b804eff5a3f5747ada4eaa22f1d49c01e52ddb7875b4b0000019b76daa800000001",
+                        "ff030000019b76daa80000000007" + KEY + " 00000000000000ab");
+    }
+}

@@ -1,0 +1,32 @@
+package dev.quorate.objects.guide;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
+import dev.quorate.core.InvocationException;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.guide.Accounts.DeniedException;
+import dev.quorate.objects.guide.Accounts.Transfer;
+import java.util.Optional;
+
+/** The examples of the guide to repeating calls. */
+final class Payments {
+    private Payments() {}
+
+    static long pay(BftClient client, String order, Transfer transfer) throws DeniedException {
+        Accounts once = ObjectClient.of(Accounts.class, new CallKey(order).on(client));
+        while (true) {
+            try {
+                return once.transfer(transfer);
+            } catch (InvocationException e) {
+                if (e.reason() != InvocationException.Reason.TIMEOUT) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    static Optional<Object> bookingOf(BftClient client, String order) throws Exception {
+        Optional<CallKey.Outcome> outcome = new CallKey(order).outcome(client).get();
+        return outcome.isEmpty() ? Optional.empty() : Optional.of(ObjectClient.resultOf(Accounts.class, outcome.get()));
+    }
+}
