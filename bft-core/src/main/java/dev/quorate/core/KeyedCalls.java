@@ -2,7 +2,6 @@ package dev.quorate.core;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.sample.kv.KvResult.Entry;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Objects;
