@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A service gets new code one replica at a time, and then a change raises its version. */
 class ServiceVersionsTest {
+    /** From level 3 on, a migration that fails is undone instead. */
+    private static final Versions LEVEL_2 = new Versions(2, 0);
+
     /** Version 0 counts euros. */
     private static class Euros implements ReplicatedService {
         long sum;
@@ -150,7 +153,7 @@ class ServiceVersionsTest {
                 throw new IllegalStateException("half done");
             }
         }
-        try (TestCluster cluster = TestCluster.of(Broken::new).open()) {
+        try (TestCluster cluster = TestCluster.of(Broken::new).versions(LEVEL_2).open()) {
             add(cluster, 7);
             cluster.allowHalts();
             ClusterConfig inForce = cluster.config();
@@ -194,7 +197,8 @@ class ServiceVersionsTest {
                 throw new IllegalStateException("not here");
             }
         }
-        try (TestCluster cluster = TestCluster.of(Cents::new).manualStart().open()) {
+        try (TestCluster cluster =
+                TestCluster.of(Cents::new).versions(LEVEL_2).manualStart().open()) {
             for (int number = 0; number < 4; number++) {
                 cluster.start(number, number < 2 ? new Early() : new Late());
             }
