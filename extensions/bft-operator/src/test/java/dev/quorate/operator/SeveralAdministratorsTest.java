@@ -106,7 +106,7 @@ class SeveralAdministratorsTest {
         terminal.expect(1, "limits", "set", dir, "pipelineDepth=3");
         terminal.expect(0, "sign", second.path().toString(), change(1));
         terminal.expect(0, "apply", dir, change(1));
-        assertThat(terminal.expect(2, "apply", dir, change(1))).contains("applied already?");
+        assertThat(terminal.expect(0, "apply", dir, change(1))).contains("in force already");
         terminal.expect(1, "clients", "add", dir);
 
         assertThat(terminal.expect(2, "sign", second.path().toString(), change(2)))
