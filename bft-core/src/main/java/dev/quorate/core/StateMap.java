@@ -1,6 +1,8 @@
 package dev.quorate.core;
 
 import dev.quorate.crypto.Bytes;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 
 /**
@@ -50,6 +52,13 @@ public interface StateMap {
      * @param to the end, exclusive; empty for the end of the map
      */
     Iterable<Entry> range(Bytes from, Optional<Bytes> to);
+
+    /** The entries of {@link #range}, the last one first. A replica's map reads them as the loop reaches them; this default reads all. */
+    default Iterable<Entry> descending(Bytes from, Optional<Bytes> to) {
+        Deque<Entry> reversed = new ArrayDeque<>();
+        range(from, to).forEach(reversed::push);
+        return reversed;
+    }
 
     /** The entries whose keys begin with {@code prefix}: see {@link #range}. */
     default Iterable<Entry> withPrefix(Bytes prefix) {

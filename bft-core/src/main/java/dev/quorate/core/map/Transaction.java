@@ -148,6 +148,15 @@ final class Transaction implements StateMap {
 
     @Override
     public Iterable<Entry> range(Bytes from, Optional<Bytes> to) {
+        return walk(from, to, false);
+    }
+
+    @Override
+    public Iterable<Entry> descending(Bytes from, Optional<Bytes> to) {
+        return walk(from, to, true);
+    }
+
+    private Iterable<Entry> walk(Bytes from, Optional<Bytes> to, boolean descends) {
         Objects.requireNonNull(from, "from");
         Objects.requireNonNull(to, "to");
         Tree now = tree;
@@ -155,7 +164,7 @@ final class Transaction implements StateMap {
         return () -> {
             requireOpen();
             budget.onRead(0);
-            return whileOpen(now, now.range(from, to));
+            return whileOpen(now, descends ? now.descending(from, to) : now.range(from, to));
         };
     }
 

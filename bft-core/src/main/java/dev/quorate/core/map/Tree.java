@@ -80,6 +80,11 @@ public final class Tree {
         return root == null ? Collections.emptyIterator() : new Cursor(root.follow(source), from, to, source);
     }
 
+    /** See {@link StateMap#descending}. */
+    Iterator<StateMap.Entry> descending(Bytes from, Optional<Bytes> to) {
+        return root == null ? Collections.emptyIterator() : new DescendingCursor(root.follow(source), from, to, source);
+    }
+
     /** The caller checks the lengths of key and value. */
     public Tree put(Bytes key, Bytes value, SequenceNumber at) {
         return write(key, Optional.of(value), at, Budget.unlimited());
