@@ -3,10 +3,12 @@ package dev.quorate.core;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Makes a call safe to repeat. After a timeout or a crash, or from another process of the same client, a call with the same key gets
@@ -38,7 +40,7 @@ public record CallKey(String text) {
     /**
      * What became of the first call with a key. Immutable.
      *
-     * @param method what {@link ReplicatedService#methodOf} has called it; may be empty
+     * @param method what {@link ReplicatedService#methodOf} has called it; empty unless it has returned
      * @param time the agreed time at which it ran
      * @param value the result, or the reason of a refusal
      */
@@ -47,7 +49,9 @@ public record CallKey(String text) {
         public enum Kind {
             RETURNED,
             REFUSED,
-            FAILED
+            FAILED,
+            /** The call has run, but its result exceeded {@link Limit#MAX_RESULT_BYTES}, and is lost. */
+            TOO_LARGE
         }
 
         /** The result. Throws the {@link InvocationException} that the call threw. */
@@ -58,6 +62,10 @@ public record CallKey(String text) {
                 case FAILED ->
                     throw new InvocationException(
                             InvocationException.Reason.SERVICE_FAILED, "the service failed in this call");
+                case TOO_LARGE ->
+                    throw new InvocationException(
+                            InvocationException.Reason.RESULT_TOO_LARGE,
+                            "the result exceeded the limit maxResultBytes");
             };
         }
     }
@@ -89,11 +97,34 @@ public record CallKey(String text) {
         return Digest.sha256(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static CompletableFuture<byte[]> send(BftClient client, byte[] operation) {
-        return isTooOld(client)
-                ? CompletableFuture.failedFuture(InvocationException.refused(
-                        "Calls with a key need level 3: raise the cluster's level".getBytes(StandardCharsets.UTF_8)))
-                : client.invoke(operation);
+    private CompletableFuture<byte[]> send(BftClient client, byte[] operation) {
+        if (!isTooOld(client)) {
+            return client.invoke(operation);
+        }
+        // The client's file may be older than the cluster. A question changes nothing, and its answer brings the client
+        // up to date.
+        return client.invoke(KeyedFormat.question(digest()))
+                .handle((answer, failure) -> failure)
+                .thenCompose(failure -> {
+                    if (!isTooOld(client)) {
+                        return client.invoke(operation);
+                    }
+                    return CompletableFuture.failedFuture(
+                            isAnswer(failure)
+                                    ? InvocationException.refused(
+                                            "Calls with a key need level 3: raise the cluster's level"
+                                                    .getBytes(StandardCharsets.UTF_8))
+                                    : failure);
+                });
+    }
+
+    /** Whether a call that has ended with this failure, or with null, has reached the service. */
+    private static boolean isAnswer(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause == null
+                || (cause instanceof InvocationException e
+                        && (e.reason() == InvocationException.Reason.REFUSED
+                                || e.reason() == InvocationException.Reason.SERVICE_FAILED));
     }
 
     private static boolean isTooOld(BftClient client) {
@@ -107,12 +138,32 @@ public record CallKey(String text) {
     private record Keyed(CallKey key, BftClient client) implements BftClient {
         @Override
         public CompletableFuture<byte[]> invoke(byte[] operation) {
-            return send(client, KeyedFormat.call(key.digest(), operation));
+            return key.send(client, KeyedFormat.call(key.digest(), operation));
         }
 
         @Override
         public CompletableFuture<byte[]> read(byte[] operation) {
             return client.read(operation);
+        }
+
+        @Override
+        public CompletableFuture<MapChanges> watch(KeyRange range) {
+            return client.watch(range);
+        }
+
+        @Override
+        public CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
+            return client.watch(range, after, wait);
+        }
+
+        @Override
+        public CompletableFuture<StateProof> prove(ProofQuery query) {
+            return client.prove(query);
+        }
+
+        @Override
+        public CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
+            return client.prove(query, checker);
         }
 
         @Override

@@ -19,6 +19,9 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>Every outcome is kept, even a refusal: otherwise a delayed copy of the call could still take effect after its caller was told no.
+ *
+ * <p>The outcome of a call that returns includes its {@link ReplicatedService#methodOf}, which must then be the same at all replicas.
+ * Whatever else looks at an operation's bytes, such as a prediction or a service that wraps this one, needs {@link #withoutKey}.
  */
 public final class KeyedCalls {
     static final String CONFLICT = "This key was used for another call. Give each call a key of its own";
@@ -110,15 +113,23 @@ public final class KeyedCalls {
     }
 
     private void keep(Operation call, Bytes id, CallKey.Outcome.Kind kind, byte[] value) throws Exception {
-        // A result that is too large for its client stays too large.
-        Bytes cut = Bytes.wrap(value, 0, Math.min(value.length, call.rules().maxResultBytes() + 1));
-        byte[] outcome = KeyedFormat.encode(new CallKey.Outcome(methodOf(call), call.time(), kind, cut));
+        byte[] outcome = KeyedFormat.encode(outcomeOf(call, kind, value));
         byte[] content = ByteBuffer.allocate(Digest.LENGTH + outcome.length)
                 .put(Digest.sha256(call.bytes()).toArray())
                 .put(outcome)
                 .array();
         service.serviceMap()
                 .keepBooks(call.sequenceNumber(), map -> outcomes(map).add(id, call.time(), content));
+    }
+
+    private CallKey.Outcome outcomeOf(Operation call, CallKey.Outcome.Kind kind, byte[] value) {
+        if (value.length > call.rules().maxResultBytes()) {
+            // The service may have cut it off, so it must stay too large even if the limit is raised.
+            return new CallKey.Outcome("", call.time(), CallKey.Outcome.Kind.TOO_LARGE, Bytes.EMPTY);
+        }
+        // During an upgrade, only the new code knows the names of the new methods, whose calls all replicas refuse.
+        String method = kind == CallKey.Outcome.Kind.RETURNED ? methodOf(call) : "";
+        return new CallKey.Outcome(method, call.time(), kind, Bytes.wrap(value));
     }
 
     private String methodOf(Operation call) {
@@ -138,6 +149,7 @@ public final class KeyedCalls {
         return switch (first.kind()) {
             case RETURNED -> first.value().toArray();
             case REFUSED -> throw new OperationRefusedException(first.value().toArray());
+            case TOO_LARGE -> new byte[call.rules().maxResultBytes() + 1];
             case FAILED ->
                 throw new IllegalStateException("the first call with this key has failed, at " + first.time());
         };
@@ -176,6 +188,11 @@ public final class KeyedCalls {
         @Override
         public Iterable<Entry> range(Bytes from, Optional<Bytes> to) {
             return map.range(from, to);
+        }
+
+        @Override
+        public Iterable<Entry> descending(Bytes from, Optional<Bytes> to) {
+            return map.descending(from, to);
         }
 
         @Override

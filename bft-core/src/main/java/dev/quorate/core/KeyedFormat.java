@@ -28,8 +28,11 @@ final class KeyedFormat {
     private static final int LONGEST_METHOD = 255;
 
     /** In the order of their codes. */
-    private static final List<CallKey.Outcome.Kind> KINDS =
-            List.of(CallKey.Outcome.Kind.RETURNED, CallKey.Outcome.Kind.REFUSED, CallKey.Outcome.Kind.FAILED);
+    private static final List<CallKey.Outcome.Kind> KINDS = List.of(
+            CallKey.Outcome.Kind.RETURNED,
+            CallKey.Outcome.Kind.REFUSED,
+            CallKey.Outcome.Kind.FAILED,
+            CallKey.Outcome.Kind.TOO_LARGE);
 
     /** @param call empty for a question */
     record Request(Bytes key, Optional<Bytes> call) {}

@@ -9,7 +9,10 @@ import dev.quorate.crypto.Digest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,5 +154,80 @@ class KeyedCallsTest {
                         "ff0200000007" + KEY
                                 + "00000000 6b86b273ff34fce19d6b804eff5a3f5747ada4eaa22f1d49c01e52ddb7875b4b0000019b76daa800000001",
                         "ff030000019b76daa80000000007" + KEY + " 00000000000000ab");
+    }
+
+    @Test
+    void aResultThatWasTooLargeIsNeverReturnedInPart() throws Exception {
+        rules = new CallRules(3, rules.limits().with(Limit.MAX_RESULT_BYTES, 2048));
+        call(0, "a", "3000");
+        rules = new CallRules(3, rules.limits().with(Limit.MAX_RESULT_BYTES, 4096));
+
+        assertThat(call(0, "a", "3000").length).as("too large again").isGreaterThan(4096);
+        assertThatThrownBy(outcome("a").orElseThrow()::result)
+                .isInstanceOfSatisfying(
+                        InvocationException.class,
+                        e -> assertThat(e.reason()).isEqualTo(InvocationException.Reason.RESULT_TOO_LARGE));
+        assertThat(service.runs).isOne();
+    }
+
+    /** It learns the cluster's configuration with its first answer. */
+    private final class Client implements BftClient {
+        private final ClusterConfig first = TestCluster.pbft(4).config().withVersions(new Versions(2, 0));
+        private ClusterConfig known = first;
+
+        @Override
+        public CompletableFuture<byte[]> invoke(byte[] operation) {
+            known = first.withVersions(new Versions(rules.level(), 0));
+            try {
+                return CompletableFuture.completedFuture(execute(0, operation));
+            } catch (Exception e) {
+                return CompletableFuture.failedFuture(
+                        new InvocationException(InvocationException.Reason.SERVICE_FAILED, e.toString()));
+            }
+        }
+
+        @Override
+        public CompletableFuture<byte[]> read(byte[] operation) {
+            return invoke(operation);
+        }
+
+        @Override
+        public CompletableFuture<MapChanges> watch(KeyRange range) {
+            return CompletableFuture.completedFuture(new MapChanges(List.of(), position, false));
+        }
+
+        @Override
+        public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+            return Map.of();
+        }
+
+        @Override
+        public ClusterConfig cluster() {
+            return known;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void aProcessWithAnOldConfigurationIsNotToldThatACallWasRefusedWhichHasRun() throws Exception {
+        byte[] first = call(0, "a", "1");
+
+        assertThat(new CallKey("a").on(new Client()).invoke(new byte[] {'1'}).join())
+                .isEqualTo(first);
+    }
+
+    @Test
+    void aClusterBelowLevel3GetsNoCallWithAKey() {
+        rules = new CallRules(2, Limits.defaults());
+
+        assertThatThrownBy(new CallKey("a").on(new Client()).invoke(new byte[] {'1'})::join)
+                .hasMessageContaining("raise the cluster's level");
+    }
+
+    @Test
+    void aClientWithAKeyCanWatch() {
+        assertThat(new CallKey("a").on(new Client()).watch(KeyRange.key(COUNT))).isCompleted();
     }
 }

@@ -1,8 +1,13 @@
 package dev.quorate.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.SequenceNumber;
@@ -14,6 +19,8 @@ import dev.quorate.objects.evolution.SinceVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a later version of a service adds leaves no trace in states and results before that version is in force. */
@@ -149,5 +156,19 @@ class SinceVersionTest {
                 .mild()
                 .replicas(4)
                 .requireHolds(1);
+    }
+
+    @Test
+    void aKeyedCallOfAMethodThatOnlyTheNewCodeKnowsLeavesBothInTheSameState() throws IOException {
+        List<Bytes> states = new ArrayList<>();
+        for (ObjectService service : List.of(oldCode(), withObject().serviceVersions(0, 0))) {
+            BftClient client = new CallKey("a").on(LocalClient.of(service, CallRules.newest()));
+
+            assertThatThrownBy(ObjectClient.of(Audit.class, client)::migrations)
+                    .isInstanceOf(InvocationException.class);
+            states.add(state(service, 0));
+        }
+
+        assertThat(states.get(0).toHex()).isEqualTo(states.get(1).toHex());
     }
 }
