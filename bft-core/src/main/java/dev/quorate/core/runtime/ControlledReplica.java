@@ -2,6 +2,7 @@ package dev.quorate.core.runtime;
 
 import dev.quorate.core.Replica;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** A replica with the controls that {@code bft-junit} needs from a runtime. Thread-safe. */
@@ -14,6 +15,9 @@ public interface ControlledReplica extends Replica {
 
     /** Ends an isolation. Throws if the replica cannot listen at its address. */
     void reconnect() throws IOException;
+
+    /** Sets how far the replica's wall clock is ahead of the machine's. Its timers are not affected. */
+    void setClockAhead(Duration ahead);
 
     /** Completes with the cause if the replica stops because of a failure, before {@link #isRunning} turns false. */
     CompletionStage<Throwable> failure();

@@ -90,6 +90,7 @@ public final class NettyReplica implements ControlledReplica {
     private volatile boolean removed;
     private volatile boolean isDismissed;
     private volatile boolean leftReplay;
+    private volatile long clockAheadMillis;
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final AtomicBoolean releasing = new AtomicBoolean();
@@ -144,7 +145,7 @@ public final class NettyReplica implements ControlledReplica {
 
         @Override
         public long wallClockMillis() {
-            return System.currentTimeMillis();
+            return System.currentTimeMillis() + clockAheadMillis;
         }
 
         @Override
@@ -405,6 +406,11 @@ public final class NettyReplica implements ControlledReplica {
     @Override
     public void reconnect() throws IOException {
         channels.reconnect();
+    }
+
+    @Override
+    public void setClockAhead(Duration ahead) {
+        clockAheadMillis = ahead.toMillis();
     }
 
     @Override

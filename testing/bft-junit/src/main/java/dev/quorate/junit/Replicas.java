@@ -54,6 +54,7 @@ final class Replicas {
     private final AtomicLong reached = new AtomicLong();
 
     private volatile Supplier<? extends ReplicatedService> version;
+    private volatile Duration clocksAhead = Duration.ZERO;
 
     Replicas(Site site, Plan plan, Halts halts) {
         this.site = site;
@@ -102,6 +103,7 @@ final class Replicas {
             started.close();
             throw new IllegalStateException("A TestCluster needs the runtime of dev.quorate:bft-transport");
         }
+        replica.setClockAhead(clocksAhead);
         latest.put(number, new Run(number, replica, service));
         halts.watch(number, replica);
         return replica;
@@ -208,6 +210,12 @@ final class Replicas {
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
+    }
+
+    void advance(Duration time) {
+        awaitCaughtUp(); // A replica refuses a proposal whose time is long past.
+        clocksAhead = clocksAhead.plus(time);
+        running().forEach(run -> run.replica.setClockAhead(clocksAhead));
     }
 
     // --- waiting

@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -241,6 +242,19 @@ public final class TestCluster
             return replica(upgraded).status().health().isReady();
         });
         awaitCaughtUp();
+    }
+
+    // --- time
+
+    /**
+     * Moves the clocks of all replicas forward, and with them the agreed time of later calls. This holds for replicas that start later,
+     * too. The clocks keep running, and no timeout of a replica or a client fires because of it. No call may be under way.
+     */
+    public void advance(Duration time) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException("the agreed time never goes back: pass a positive duration");
+        }
+        parts().replicas.advance(time);
     }
 
     // --- waiting
