@@ -200,7 +200,12 @@ public interface CertificateContract extends HasWorkbench {
         } catch (IllegalArgumentException e) {
             return;
         }
-        assertThat(verifier.verify(issued.message(), issued.ui())).isFalse();
+        assertThat(verifier.verify(issued.message(), issued.ui()))
+                .withFailMessage(
+                        "The altered key %s verifies a UI. Parsers such as the JDK's ignore some bytes:"
+                                + " encode the parsed key again, and refuse it unless the bytes are equal",
+                        Bytes.wrap(key).toHex())
+                .isFalse();
     }
 
     private static byte[] flipped(byte[] bytes, int bit) {
