@@ -41,6 +41,11 @@ public final class Entries<K, V> {
         return new Entries<>(object, field, StoredMap.class, key, value);
     }
 
+    /** The same with values of a generic type. */
+    public static <K, V> Entries<K, V> ofMap(Class<?> object, String field, Class<K> key, ValueType<V> value) {
+        return new Entries<>(object, field, StoredMap.class, key, value.type());
+    }
+
     /** The elements of a {@link StoredSet}, each with the value {@code true}. */
     public static <E> Entries<E, Boolean> ofSet(Class<?> object, String field, Class<E> element) {
         return new Entries<>(object, field, StoredSet.class, element, Boolean.class);
@@ -51,9 +56,19 @@ public final class Entries<K, V> {
         return new Entries<>(object, field, StoredQueue.class, Long.class, element);
     }
 
+    /** The same with elements of a generic type. */
+    public static <E> Entries<Long, E> ofQueue(Class<?> object, String field, ValueType<E> element) {
+        return new Entries<>(object, field, StoredQueue.class, Long.class, element.type());
+    }
+
     /** A {@link StoredValue}, under the key {@link StoredValue#KEY}. */
     public static <V> Entries<Long, V> ofValue(Class<?> object, String field, Class<V> value) {
         return new Entries<>(object, field, StoredValue.class, Long.class, value);
+    }
+
+    /** The same with a value of a generic type. */
+    public static <V> Entries<Long, V> ofValue(Class<?> object, String field, ValueType<V> value) {
+        return new Entries<>(object, field, StoredValue.class, Long.class, value.type());
     }
 
     /**
@@ -76,6 +91,21 @@ public final class Entries<K, V> {
         return new Watch<>(client, new Values<>(layout), range(span), after);
     }
 
+    /** Begins to watch the keys with a prefix: see {@link #watch(BftClient, Span)}. */
+    public Watch<K, V> watch(BftClient client, Prefix<K> prefix) throws InterruptedException {
+        return Watch.await(watchAsync(client, prefix));
+    }
+
+    /** The same without blocking. */
+    public CompletableFuture<Watch<K, V>> watchAsync(BftClient client, Prefix<K> prefix) {
+        return client.watch(layout.range(prefix)).thenApply(now -> watch(client, prefix, now.position()));
+    }
+
+    /** Resumes the watch of a prefix at its {@link Watch#position}. Returns at once. */
+    public Watch<K, V> watch(BftClient client, Prefix<K> prefix, SequenceNumber after) {
+        return new Watch<>(client, new Values<>(layout), layout.range(prefix), after);
+    }
+
     private KeyRange range(Span<K> span) {
         return new KeyRange(layout.start(span), Optional.of(layout.end(span)));
     }
@@ -85,7 +115,12 @@ public final class Entries<K, V> {
      * has completed. The future fails as that of {@link BftClient#prove(ProofQuery)} does.
      */
     public CompletableFuture<EntryProof> prove(BftClient client, Span<K> span) {
-        ProofQuery query = ProofQuery.range(layout.start(span), Optional.of(layout.end(span)));
+        return prove(client, Prefix.empty(), span);
+    }
+
+    /** The same for the keys of a span that have a prefix. */
+    public CompletableFuture<EntryProof> prove(BftClient client, Prefix<K> prefix, Span<K> span) {
+        ProofQuery query = ProofQuery.range(layout.start(prefix, span), Optional.of(layout.end(prefix, span)));
         return client.prove(query).thenCompose(proof -> {
             try {
                 List<Bytes> values = proof.check(client.cluster()).entries().stream()

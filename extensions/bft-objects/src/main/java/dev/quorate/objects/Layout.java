@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import com.google.protobuf.CodedInputStream;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -121,7 +123,10 @@ final class Layout<K, V> {
     // --- keys
 
     Bytes encodeKey(K key) {
-        byte[] bytes = keys.encode(key);
+        return inMap(keys.encode(key));
+    }
+
+    private Bytes inMap(byte[] bytes) {
         if (prefix.length + bytes.length > StateMap.MAX_KEY_BYTES) {
             throw new UnfitException("a key has " + bytes.length + " bytes, but at most "
                     + (StateMap.MAX_KEY_BYTES - prefix.length) + " are allowed");
@@ -143,6 +148,19 @@ final class Layout<K, V> {
     /** The first key of the map that comes after a span. */
     Bytes end(Span<K> span) {
         return span.to().map(key -> bound(key, span.includesTo())).orElseGet(this::end);
+    }
+
+    /** The same for the keys of a span that have a prefix. */
+    Bytes start(Prefix<K> first, Span<K> span) {
+        return Collections.max(List.of(range(first).from(), start(span)));
+    }
+
+    Bytes end(Prefix<K> first, Span<K> span) {
+        return Collections.min(List.of(range(first).to().orElseThrow(), end(span)));
+    }
+
+    KeyRange range(Prefix<K> first) {
+        return KeyRange.withPrefix(inMap(first.bytes().toArray()));
     }
 
     private Bytes end() {
@@ -174,6 +192,14 @@ final class Layout<K, V> {
         } catch (RuntimeException e) {
             return Optional.empty();
         }
+    }
+
+    /** The prefix that has exactly these bounds, which this collection {@link #holds}; empty if there is none. */
+    Optional<Prefix<K>> prefix(Bytes from, Bytes to) {
+        return KeyRange.withPrefix(from)
+                .to()
+                .filter(to::equals)
+                .map(end -> new Prefix<K>(from.last(from.length() - prefix.length)));
     }
 
     // --- values

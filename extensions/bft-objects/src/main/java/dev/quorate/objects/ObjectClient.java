@@ -36,7 +36,7 @@ public final class ObjectClient {
     /**
      * A proxy of an object.
      *
-     * @throws UnfitException if the interface cannot be called; names each offending method
+     * @throws dev.quorate.objects.UnfitException if the interface cannot be called; names each offending method
      */
     public static <T> T of(Class<T> type, BftClient client) {
         return of(type, type, client);
@@ -75,7 +75,7 @@ public final class ObjectClient {
      * What the first call with a {@link CallKey} has returned; null if its method returns nothing.
      *
      * @throws Exception what the call has thrown
-     * @throws UnfitException unless the interface has exactly one method of that name. Repeat the call instead
+     * @throws dev.quorate.objects.UnfitException unless the interface has exactly one method of that name. Repeat the call instead
      */
     public static Object resultOf(Class<?> type, CallKey.Outcome outcome) throws Exception {
         byte[] result = outcome.result();

@@ -72,7 +72,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      *
      * @param type the interface that clients call
      * @param object makes a new one in its initial state: now, for each state that is restored, and to roll back a call
-     * @throws UnfitException if it cannot be replicated; the message names each offending method and field
+     * @throws dev.quorate.objects.UnfitException if it cannot be replicated; the message names each offending method and field
      */
     public static <T> ObjectService of(Class<T> type, Supplier<? extends T> object) {
         return new ObjectService(new HostedObjects()).and(type, object);
@@ -160,7 +160,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * upgrade without a stop, use {@link #requireSideBySideWith}.
      *
      * @param earlier the {@link #description} of that version
-     * @throws UnfitException if not; the message names each method and field in the way, and what to do
+     * @throws dev.quorate.objects.UnfitException if not; the message names each method and field in the way, and what to do
      */
     public void requireCompatibleWith(String earlier) {
         objects.description().requireCompatibleWith(earlier);
@@ -173,7 +173,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      *
      * @param earlier the {@link #description} of the earlier code
      * @param serviceVersion the one that is in force during the upgrade
-     * @throws UnfitException if not; the message names each method and field in the way, and what to do
+     * @throws dev.quorate.objects.UnfitException if not; the message names each method and field in the way, and what to do
      */
     public void requireSideBySideWith(String earlier, int serviceVersion) {
         if (serviceVersion < oldestServiceVersion() || serviceVersion > newestServiceVersion()) {

@@ -44,7 +44,12 @@ public final class ProvenValues<K, V> {
 
     /** Whether the proof has every entry of a span. If not, prove the keys {@linkplain Span#after after} its last entry. */
     public boolean covers(Span<K> span) {
-        return proven.query().from().compareTo(values.layout().start(span)) <= 0
-                && proven.completeUpTo().orElseThrow().compareTo(values.layout().end(span)) >= 0;
+        return covers(Prefix.empty(), span);
+    }
+
+    /** The same for the keys of a span that have a prefix. */
+    public boolean covers(Prefix<K> prefix, Span<K> span) {
+        return proven.query().from().compareTo(values.layout().start(prefix, span)) <= 0
+                && proven.completeUpTo().orElseThrow().compareTo(values.layout().end(prefix, span)) >= 0;
     }
 }

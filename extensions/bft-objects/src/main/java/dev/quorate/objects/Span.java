@@ -1,6 +1,8 @@
 package dev.quorate.objects;
 
+import dev.quorate.objects.codec.KeyCodec;
 import dev.quorate.objects.codec.UnfitException;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -59,6 +61,21 @@ public record Span<K>(Optional<K> from, boolean includesFrom, Optional<K> to, bo
     /** The same lower bound, up to {@code last} and with it. */
     public Span<K> through(K last) {
         return new Span<>(from, includesFrom, bound(last), true);
+    }
+
+    /** Whether the other span lies within this one, in the order of stored keys. For a {@link WatchRule}. */
+    public boolean encloses(Span<K> other) {
+        return reaches(from, other.from, includesFrom || !other.includesFrom, -1)
+                && reaches(to, other.to, includesTo || !other.includesTo, 1);
+    }
+
+    /** @param direction -1 for lower bounds, 1 for upper ones */
+    private static <K> boolean reaches(Optional<K> own, Optional<K> other, boolean ifEqual, int direction) {
+        if (own.isEmpty() || other.isEmpty()) {
+            return own.isEmpty();
+        }
+        int order = Arrays.compareUnsigned(KeyCodec.encodeByClass(own.get()), KeyCodec.encodeByClass(other.get()));
+        return order == 0 ? ifEqual : Integer.signum(order) == direction;
     }
 
     private static <K> Optional<K> bound(K key) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * private final StoredMap<String, Long> balances = new StoredMap<>();
  * }</pre>
  *
- * <p>Keys are texts, integers, times, enums, UUIDs, {@code byte[]}, or records of these, of up to 2 000 bytes. They are in their
+ * <p>Keys are texts, integers, {@code BigDecimal}s, times, enums, UUIDs, {@code byte[]}, or records of these, of up to 2 000 bytes. They are in their
  * natural order. Enums are ordered by name, and records component by component, whatever their {@code compareTo} says.
  *
  * <p>Values are immutable: {@link #get} returns a copy, whose collections are unmodifiable. To change a value, {@link #put} another.
@@ -80,6 +80,21 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
      */
     public Stream<Map.Entry<K, V>> entries(Span<K> span) {
         return table().entries(span);
+    }
+
+    /** The same for the keys of a span that have a prefix. */
+    public Stream<Map.Entry<K, V>> entries(Prefix<K> prefix, Span<K> span) {
+        return table().entries(prefix, span, false);
+    }
+
+    /** The {@link #entries} of a span, the last one first. For the next page, pass {@code span.before(key)}. */
+    public Stream<Map.Entry<K, V>> descending(Span<K> span) {
+        return descending(Prefix.empty(), span);
+    }
+
+    /** The same for the keys of a span that have a prefix. */
+    public Stream<Map.Entry<K, V>> descending(Prefix<K> prefix, Span<K> span) {
+        return table().entries(prefix, span, true);
     }
 
     /** The keys of {@link #entries}. */

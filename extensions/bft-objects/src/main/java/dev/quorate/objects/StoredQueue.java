@@ -76,4 +76,9 @@ public final class StoredQueue<E> extends StoredCollection<Long, E> {
     public Stream<Map.Entry<Long, E>> entries(Span<Long> span) {
         return table().entries(span);
     }
+
+    /** The same, newest first. */
+    public Stream<Map.Entry<Long, E>> descending(Span<Long> span) {
+        return table().entries(Prefix.empty(), span, true);
+    }
 }

@@ -40,4 +40,19 @@ public final class StoredSet<E> extends StoredCollection<E, Boolean> {
     public Stream<E> elements(Span<E> span) {
         return table().keys(span);
     }
+
+    /** The same for the elements of a span that have a prefix. */
+    public Stream<E> elements(Prefix<E> prefix, Span<E> span) {
+        return table().keys(prefix, span, false);
+    }
+
+    /** The elements of a span, the last one first. */
+    public Stream<E> descending(Span<E> span) {
+        return descending(Prefix.empty(), span);
+    }
+
+    /** The same for the elements of a span that have a prefix. */
+    public Stream<E> descending(Prefix<E> prefix, Span<E> span) {
+        return table().keys(prefix, span, true);
+    }
 }

@@ -52,23 +52,33 @@ final class Table<K, V> {
     }
 
     Stream<Map.Entry<K, V>> entries(Span<K> span) {
-        return range(span).map(entry -> Map.entry(layout.decodeKey(entry.key()), decode(entry.value())));
+        return entries(Prefix.empty(), span, false);
+    }
+
+    Stream<Map.Entry<K, V>> entries(Prefix<K> prefix, Span<K> span, boolean descends) {
+        return range(prefix, span, descends)
+                .map(entry -> Map.entry(layout.decodeKey(entry.key()), decode(entry.value())));
     }
 
     Stream<K> keys(Span<K> span) {
-        return range(span).map(entry -> layout.decodeKey(entry.key()));
+        return keys(Prefix.empty(), span, false);
     }
 
-    private Stream<StateMap.Entry> range(Span<K> span) {
+    Stream<K> keys(Prefix<K> prefix, Span<K> span, boolean descends) {
+        return range(prefix, span, descends).map(entry -> layout.decodeKey(entry.key()));
+    }
+
+    private Stream<StateMap.Entry> range(Prefix<K> prefix, Span<K> span, boolean descends) {
         StateMap state = tables.state();
-        Bytes start = named(() -> layout.start(span));
-        Bytes end = named(() -> layout.end(span));
-        return start.compareTo(end) >= 0
-                ? Stream.empty()
-                : StreamSupport.stream(
-                        Spliterators.spliteratorUnknownSize(
-                                state.range(start, Optional.of(end)).iterator(), Spliterator.ORDERED),
-                        false);
+        Bytes start = named(() -> layout.start(prefix, span));
+        Bytes end = named(() -> layout.end(prefix, span));
+        if (start.compareTo(end) >= 0) {
+            return Stream.empty();
+        }
+        Iterable<StateMap.Entry> entries =
+                descends ? state.descending(start, Optional.of(end)) : state.range(start, Optional.of(end));
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(entries.iterator(), Spliterator.ORDERED), false);
     }
 
     private V decode(Bytes stored) {
@@ -135,8 +145,9 @@ final class Table<K, V> {
     boolean mayWatch(ClientId client, Bytes from, Bytes to) {
         return rule.admits(client)
                 && layout.span(from, to)
-                        .filter(span -> rule.allows(client, span))
-                        .isPresent();
+                        .map(span -> rule.allows(client, span))
+                        .or(() -> layout.prefix(from, to).map(prefix -> rule.allowsPrefix(client, prefix)))
+                        .orElse(false);
     }
 
     @Override

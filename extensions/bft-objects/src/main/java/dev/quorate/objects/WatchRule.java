@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -16,6 +17,11 @@ public interface WatchRule<K> {
      * @param span chosen by the client, which may be hostile
      */
     boolean allows(ClientId client, Span<K> span);
+
+    /** Whether a client may watch the keys with a prefix. By default, it may if it may watch all keys. */
+    default boolean allowsPrefix(ClientId client, Prefix<K> prefix) {
+        return allows(client, Span.all());
+    }
 
     /** Whether a client may watch any keys. A client that may not is refused before the constructors of its keys run. */
     default boolean admits(ClientId client) {
@@ -34,6 +40,26 @@ public interface WatchRule<K> {
             @Override
             public boolean allows(ClientId client, Span<K> span) {
                 return clients.test(client) && rule.allows(client, span);
+            }
+
+            @Override
+            public boolean allowsPrefix(ClientId client, Prefix<K> prefix) {
+                return clients.test(client) && rule.allowsPrefix(client, prefix);
+            }
+        };
+    }
+
+    /** Each client may watch the keys that have its own prefix. If the function throws, the watch is refused. */
+    static <K> WatchRule<K> within(Function<ClientId, Prefix<K>> own) {
+        return new WatchRule<>() {
+            @Override
+            public boolean allows(ClientId client, Span<K> span) {
+                return own.apply(client).encloses(span);
+            }
+
+            @Override
+            public boolean allowsPrefix(ClientId client, Prefix<K> prefix) {
+                return own.apply(client).encloses(prefix);
             }
         };
     }

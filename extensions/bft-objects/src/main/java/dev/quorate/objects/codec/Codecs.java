@@ -148,7 +148,7 @@ public final class Codecs {
         } else if (type.isRecord()) {
             return nullable(record(type, arguments));
         } else if (type.isSealed() && type.isInterface()) {
-            return nullable(sealed(type));
+            return nullable(sealed(type, arguments));
         } else if (type.getTypeParameters().length != arguments.length) {
             throw new UnfitException(type.getSimpleName() + " is a raw type: declare it with its type arguments");
         } else if (type == Optional.class) {
@@ -206,9 +206,24 @@ public final class Codecs {
         return argument instanceof TypeVariable<?> variable ? variables.getOrDefault(variable, argument) : argument;
     }
 
-    private Codec<?> sealed(Class<?> type) {
+    /** Notes what the type variables of a permitted type stand for: that of {@code Ok<T> implements Result<T>} in a {@code Result<Long>}. */
+    private void bind(Class<?> permitted, Class<?> sealed, Type[] arguments) {
+        for (Type each : permitted.getGenericInterfaces()) {
+            if (each instanceof ParameterizedType generic && generic.getRawType() == sealed) {
+                for (int i = 0; i < arguments.length; i++) {
+                    if (generic.getActualTypeArguments()[i] instanceof TypeVariable<?> variable) {
+                        variables.put(variable, resolved(arguments[i]));
+                    }
+                }
+            }
+        }
+    }
+
+    private Codec<?> sealed(Class<?> type, Type[] arguments) {
         Codecs inner = inside(type);
+        inner.variables.putAll(variables);
         List<Class<?>> permitted = List.of(type.getPermittedSubclasses());
+        permitted.forEach(each -> inner.bind(each, type, arguments));
         return new SealedCodec<>(
                 Names.of(type),
                 permitted,

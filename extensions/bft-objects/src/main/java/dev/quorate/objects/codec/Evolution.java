@@ -241,7 +241,7 @@ public final class Evolution {
     /** Reads past a value of any shape. Each value takes at least a byte, so the time is bounded by the input. */
     private static Decoder<?> skipping(Shape written) {
         Codec<?> scalar = written.kind() == Kind.SIMPLE ? Scalars.named(written.name()) : null;
-        if (scalar != null) {
+        if (scalar != null && !written.name().startsWith(Scalars.SIZED)) {
             return scalar;
         } else if (written.kind() == Kind.GENERIC && written.parts().isEmpty()) {
             throw new UnfitException(written + " has no type arguments");

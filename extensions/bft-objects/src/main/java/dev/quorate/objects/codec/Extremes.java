@@ -7,6 +7,10 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -69,6 +73,10 @@ final class Extremes {
             LocalTime.MAX,
             LocalDateTime.MIN,
             LocalDateTime.MAX,
+            OffsetDateTime.MIN,
+            OffsetDateTime.MAX,
+            YearMonth.of(Year.MAX_VALUE, 12),
+            Period.of(Integer.MAX_VALUE, -1, Integer.MIN_VALUE),
             new UUID(-1, -1),
             new UUID(Long.MIN_VALUE, 0));
 

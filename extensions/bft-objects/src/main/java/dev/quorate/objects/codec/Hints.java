@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.Collection;
+import java.util.Currency;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +28,9 @@ final class Hints {
         } else if (Clock.class.isAssignableFrom(type)) {
             return "differs from machine to machine: use the time of Agreed";
         } else if (type == ZonedDateTime.class || ZoneId.class.isAssignableFrom(type) || type == Date.class) {
-            return "depends on the machine's rules for time zones: use Instant, or LocalDateTime";
+            return "depends on the machine's rules for time zones: use Instant, OffsetDateTime or LocalDateTime";
+        } else if (type == Currency.class) {
+            return "depends on the JDK's list of currencies: use its code as a String, or an enum of your currencies";
         } else if (Queue.class.isAssignableFrom(type)) {
             return "cannot be inside of a value: use Deque or List";
         } else if (Map.class.isAssignableFrom(type)) {

@@ -1,6 +1,8 @@
 package dev.quorate.objects.codec;
 
 import java.io.ByteArrayOutputStream;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -8,6 +10,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -25,6 +30,13 @@ public final class KeyCodec {
 
     private static final int TWO_BYTES = 0x80;
     private static final int THREE_BYTES = 0xc0;
+
+    private static final ClassValue<KeyCodec> BY_CLASS = new ClassValue<>() {
+        @Override
+        protected KeyCodec computeValue(Class<?> type) {
+            return of(Codecs.of(type));
+        }
+    };
 
     private final BiConsumer<Object, ByteArrayOutputStream> writer;
     private final Function<ByteBuffer, Object> reader;
@@ -70,9 +82,19 @@ public final class KeyCodec {
                         key -> key.toLocalDate().toEpochDay(),
                         key -> key.toLocalTime().toNanoOfDay(),
                         (day, nano) -> LocalDateTime.of(LocalDate.ofEpochDay(day), LocalTime.ofNanoOfDay(nano)));
+            case "BigDecimal" ->
+                new KeyCodec((key, out) -> DecimalKeys.write((BigDecimal) key, out), DecimalKeys::read);
+            case Scalars.SIZED + "YearMonth" ->
+                pair(
+                        YearMonth.class,
+                        YearMonth::getYear,
+                        YearMonth::getMonthValue,
+                        (year, month) -> YearMonth.of((int) year, (int) month));
+            case Scalars.SIZED + "OffsetDateTime" -> offsetDateTime();
             default ->
-                throw new UnfitException(shape + " cannot be part of a key: use texts, integers, times, enums, UUID,"
-                        + " byte[], or records of these");
+                throw new UnfitException(
+                        shape + " cannot be part of a key: use texts, integers, BigDecimal, times, enums, UUID,"
+                                + " byte[], or records of these");
         };
     }
 
@@ -80,6 +102,31 @@ public final class KeyCodec {
     public byte[] encode(Object key) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         write(key, out);
+        return out.toByteArray();
+    }
+
+    /** The same with the codec of the key's own class, which must not be generic. */
+    public static byte[] encodeByClass(Object key) {
+        return BY_CLASS.get(key instanceof Enum<?> constant ? constant.getDeclaringClass() : key.getClass())
+                .encode(key);
+    }
+
+    /** What the keys of a record begin with whose first components have these values. */
+    public static byte[] encodeFirst(Class<? extends Record> type, Object... values) {
+        RecordComponent[] components = type.getRecordComponents();
+        if (values.length >= components.length) {
+            throw new UnfitException("a prefix leaves out at least one component of " + type.getSimpleName()
+                    + ": use Span.key for a whole key");
+        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (int i = 0; i < values.length; i++) {
+            Class<?> expected = components[i].getType();
+            if (!((Class<?>) Codecs.boxed(expected)).isInstance(values[i])) {
+                throw new UnfitException("value " + (i + 1) + " of a prefix does not fit: pass a value of the type "
+                        + expected.getSimpleName());
+            }
+            BY_CLASS.get(expected).write(values[i], out);
+        }
         return out.toByteArray();
     }
 
@@ -133,6 +180,26 @@ public final class KeyCodec {
                 .as(
                         key -> new Object[] {first.applyAsLong(type.cast(key)), second.applyAsLong(type.cast(key))},
                         values -> from.of((Long) ((Object[]) values)[0], (Long) ((Object[]) values)[1]));
+    }
+
+    /** By its instant and then by its offset, as {@link OffsetDateTime#compareTo} orders. */
+    private static KeyCodec offsetDateTime() {
+        return sequence(List.of(number(), number(), number()))
+                .as(
+                        key -> {
+                            OffsetDateTime time = (OffsetDateTime) key;
+                            return new Object[] {
+                                time.toEpochSecond(),
+                                (long) time.getNano(),
+                                (long) time.getOffset().getTotalSeconds()
+                            };
+                        },
+                        values -> {
+                            Object[] parts = (Object[]) values;
+                            ZoneOffset offset = ZoneOffset.ofTotalSeconds(((Long) parts[2]).intValue());
+                            return LocalDateTime.ofEpochSecond((Long) parts[0], ((Long) parts[1]).intValue(), offset)
+                                    .atOffset(offset);
+                        });
     }
 
     // --- texts and arrays

@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -11,6 +12,10 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +25,9 @@ import java.util.random.RandomGenerator;
 
 /** Numbers, text, time and bytes. */
 final class Scalars {
+    /** Begins the shapes of the types that were added later. An enum's shape is its name, and a program may have an enum {@code Period}. */
+    static final String SIZED = "time:";
+
     /** An exponent beyond it, in what a client sends, would make a number of gigabytes in the first addition. */
     private static final int MAX_FOREIGN_SCALE = 1_000;
 
@@ -120,6 +128,22 @@ final class Scalars {
                 Scalars::writeUuid,
                 in -> new UUID(in.in().readFixed64(), in.in().readFixed64()),
                 random -> new UUID(0, few(random)));
+        addSized(
+                OffsetDateTime.class,
+                Scalars::writeOffsetDateTime,
+                Scalars::readOffsetDateTime,
+                random -> OffsetDateTime.of(2027, 1, 1, 0, 0, 0, 0, ZoneOffset.ofHours(few(random))));
+        addSized(
+                YearMonth.class,
+                (v, out) -> writeInts(out, v.getYear(), v.getMonthValue()),
+                in -> YearMonth.of(in.in().readSInt32(), in.in().readSInt32()),
+                random -> YearMonth.of(2027, 1 + few(random)));
+        addSized(
+                Period.class,
+                (v, out) -> writeInts(out, v.getYears(), v.getMonths(), v.getDays()),
+                in -> Period.of(
+                        in.in().readSInt32(), in.in().readSInt32(), in.in().readSInt32()),
+                random -> Period.ofMonths(few(random)));
         ALL.put(
                 byte[].class,
                 new Nullable<>(new Basic<byte[]>(
@@ -166,6 +190,23 @@ final class Scalars {
                 type,
                 new Nullable<>(
                         new Basic<>(type.getSimpleName(), true, writer, reader, Extremes.beside(type, sampler))));
+    }
+
+    /** Adds a type whose values begin with their length, as the names of enum constants do. So an earlier release can skip them. */
+    private static <T> void addSized(
+            Class<T> type,
+            Basic.Writer<T> writer,
+            Basic.Reader<T> reader,
+            Function<RandomGenerator, ? extends T> sampler) {
+        ALL.put(
+                type,
+                new Nullable<>(new Basic<T>(
+                        SIZED + type.getSimpleName(),
+                        true,
+                        (v, out) -> out.writeByteArrayNoTag(Codec.bytesOf(content -> writer.write(v, content))),
+                        in -> reader.read(new Codec.Source(
+                                CodedInputStream.newInstance(in.in().readByteArray()), in.isForeign())),
+                        Extremes.beside(type, sampler))));
     }
 
     private static int few(RandomGenerator random) {
@@ -253,6 +294,22 @@ final class Scalars {
         return LocalDateTime.of(
                 LocalDate.ofEpochDay(in.in().readSInt64()),
                 LocalTime.ofNanoOfDay(in.in().readUInt64()));
+    }
+
+    private static void writeOffsetDateTime(OffsetDateTime value, CodedOutputStream out) throws IOException {
+        writeDateTime(value.toLocalDateTime(), out);
+        writeInts(out, value.getOffset().getTotalSeconds());
+    }
+
+    private static OffsetDateTime readOffsetDateTime(Codec.Source in) throws IOException {
+        return OffsetDateTime.of(
+                readDateTime(in), ZoneOffset.ofTotalSeconds(in.in().readSInt32()));
+    }
+
+    private static void writeInts(CodedOutputStream out, int... values) throws IOException {
+        for (int value : values) {
+            out.writeSInt32NoTag(value);
+        }
     }
 
     private static void writeUuid(UUID value, CodedOutputStream out) throws IOException {

@@ -1,10 +1,7 @@
 package dev.quorate.objects.codec;
 
-/**
- * A class cannot be replicated as it is. The message names the method or the field, and says what to do instead. Thrown when a
- * service or a proxy is made, before anything runs.
- */
-public final class UnfitException extends IllegalArgumentException {
+/** What the library throws. Programs catch its superclass; earlier ones name this class, so it keeps its name. */
+public final class UnfitException extends dev.quorate.objects.UnfitException {
     private static final long serialVersionUID = 1;
 
     public UnfitException(String message) {

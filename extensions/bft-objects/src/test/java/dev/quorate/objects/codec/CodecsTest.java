@@ -256,4 +256,20 @@ class CodecsTest {
         assertThatThrownBy(() -> Codecs.of(Keys.class)).hasMessageContaining("let it implement Comparable<Held>");
         assertThatThrownBy(() -> Codecs.of(Node.class)).hasMessageContaining("contains itself");
     }
+
+    private sealed interface Result<T> {}
+
+    private record Ok<V>(List<V> values) implements Result<V> {}
+
+    private record Failed<E>(String why) implements Result<E> {}
+
+    private record Answers(Result<Long> number, Result<String> text, Result<String> none) {}
+
+    @Test
+    void aSealedInterfaceMayBeGeneric() {
+        Codec<Answers> codec = Codecs.of(Answers.class);
+        Answers answers = new Answers(new Ok<>(List.of(1L)), new Ok<>(List.of("a")), new Failed<>("no"));
+
+        assertThat(codec.decode(codec.encode(answers))).isEqualTo(answers);
+    }
 }

@@ -1,0 +1,18 @@
+package dev.quorate.objects;
+
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+
+/** Names a generic type of values for {@link Entries}, which a {@code Class} cannot: {@code new ValueType<List<String>>() {}}. */
+public abstract class ValueType<V> {
+    protected ValueType() {}
+
+    final Type type() {
+        if (getClass().getGenericSuperclass() instanceof ParameterizedType generic
+                && generic.getRawType() == ValueType.class) {
+            return generic.getActualTypeArguments()[0];
+        }
+        throw new dev.quorate.objects.codec.UnfitException(
+                "a ValueType needs its type argument, as in new ValueType<List<String>>() {}");
+    }
+}
