@@ -74,6 +74,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <h2.version>2.3.232</h2.version>
 
     <!-- How the module path names a module: each one says it. -->
     <module.name>dev.quorate</module.name>
@@ -295,6 +296,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.h2database</groupId>
+        <artifactId>h2</artifactId>
+        <version>${h2.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
