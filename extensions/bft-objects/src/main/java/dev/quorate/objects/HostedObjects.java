@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -431,10 +432,13 @@ final class HostedObjects {
         return signature.call(signature.sample(random));
     }
 
-    /** The call that an operation makes; empty if it is refused. */
+    /** The call that an operation makes, with or without a key; empty if it is refused. */
     Optional<Call> call(Bytes operation) {
+        Operation sent =
+                new Operation(new ClientId(0), SequenceNumber.ZERO.next(), operation).withRules(CallRules.newest());
         try {
-            return Optional.of(methods.find(operation, CallRules.newest()).read());
+            return Optional.of(methods.find(KeyedCalls.withoutKey(sent).bytes(), sent.rules())
+                    .read());
         } catch (OperationRefusedException e) {
             return Optional.empty();
         }

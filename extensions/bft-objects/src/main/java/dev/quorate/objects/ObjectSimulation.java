@@ -1,10 +1,12 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.HostileRandom;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.Simulation;
@@ -33,7 +35,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>Clients call all methods. Most arguments are drawn from a few values. The others are hostile: nulls, extreme numbers and times, NaN,
  * empty and long texts, and duplicates. So a method must limit a number before it loops or allocates that often. Some calls come from
- * older or altered interfaces, whose records lack components. Methods that never returned are logged at the end.
+ * older or altered interfaces, whose records lack components. Some have a {@link CallKey}, and may be repeated.
+ * Methods that never returned are logged at the end.
  *
  * <p>The simulation fails if replicas come to different states or results, if a client's result differs from the unreplicated object's,
  * if a {@link ReadOnly} method changes anything, if an assertion fails, or if a call ends differently in an object that was just restored.
@@ -44,6 +47,9 @@ public final class ObjectSimulation {
 
     /** One in so many calls comes from another version of the interface. */
     private static final int ALTERED_RARITY = 6;
+
+    /** One in so many calls that write has a key. */
+    private static final int KEYED_RARITY = 6;
 
     private ObjectSimulation() {}
 
@@ -68,7 +74,29 @@ public final class ObjectSimulation {
      */
     public static Simulation of(Supplier<? extends ReplicatedService> services) {
         HostedObjects objects = objectService(services.get()).objects();
-        return of(services, objects, random -> Bytes.wrap(sample(objects, new Random(random.nextLong()))));
+        return of(services, objects, random -> {
+            Random own = new Random(random.nextLong());
+            Bytes call = Bytes.wrap(sample(objects, own));
+            return own.nextInt(KEYED_RARITY) == 0 && !isRead(objects, call) ? withKey(call) : call;
+        });
+    }
+
+    /** The key follows from the call, so a client that draws the call again repeats it. */
+    private static Bytes withKey(Bytes call) {
+        try {
+            var unused = new CallKey(Digest.sha256(call).toBytes().toHex())
+                    .on(new Note())
+                    .invoke(call.toArray());
+        } catch (Noted e) {
+            return e.operation;
+        }
+        throw new IllegalStateException("a Note ends every call");
+    }
+
+    private static boolean isRead(HostedObjects objects, Bytes operation) {
+        return objects.call(operation)
+                .filter(call -> call.signature().isReadOnly())
+                .isPresent();
     }
 
     private static byte[] sample(HostedObjects objects, Random random) {
@@ -127,9 +155,7 @@ public final class ObjectSimulation {
         };
         return Simulation.of(simulated, operations)
                 .atNewestLevel()
-                .reads(operation -> objects.call(operation)
-                        .filter(call -> call.signature().isReadOnly())
-                        .isPresent())
+                .reads(operation -> isRead(objects, operation))
                 .describedBy(new Calls(objects, succeeded));
     }
 

@@ -27,6 +27,20 @@ class ObjectSimulationTest {
 
     @Test
     @Tag("long")
+    void someCallsHaveAKey() {
+        List<ObjectService> services = new ArrayList<>();
+        ObjectSimulation.of(() -> {
+                    ObjectService service = ObjectService.of(Accounts.class, Ledger::new);
+                    services.add(service);
+                    return service;
+                })
+                .run(1);
+
+        assertThat(services).anyMatch(service -> service.state().size() > 0);
+    }
+
+    @Test
+    @Tag("long")
     void callsMayBeChosen() {
         ObjectSimulation.of(
                         Accounts.class,
