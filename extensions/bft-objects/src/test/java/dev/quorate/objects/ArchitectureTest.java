@@ -27,7 +27,8 @@ class ArchitectureTest {
                             "com.google.protobuf",
                             "org.objectweb.asm",
                             "java..")
-                    .or(nameMatching("dev.quorate.core.map.ServiceMap.*")) // For LocalClient, and to check restores.
+                    // For LocalClient, to check restores, and to let a test see a failed assertion.
+                    .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
                     .and(com.tngtech.archunit.base.DescribedPredicate.not(nameMatching(SIMULATION))))
             .because("users could write all of this themselves, and production runs without the simulator");
 }
