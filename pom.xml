@@ -40,6 +40,7 @@
     <module>extensions/bft-monitor</module>
     <module>extensions/bft-operator</module>
     <module>extensions/bft-objects</module>
+    <module>extensions/bft-gateway</module>
     <module>testing/bft-usig-testkit</module>
     <module>testing/bft-junit</module>
     <module>testing/bft-test-support</module>
@@ -183,6 +184,11 @@
       </dependency>
       <dependency>
         <groupId>dev.quorate</groupId>
+        <artifactId>bft-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
         <artifactId>bft-state-rocksdb</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -265,6 +271,11 @@
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
       </dependency>
       <dependency>

@@ -17,6 +17,7 @@
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
   <dependencies>
@@ -27,6 +28,10 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-gateway</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>bft-gateway</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>bft-crypto-native</artifactId>
     </dependency>
     <dependency>

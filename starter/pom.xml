@@ -10,6 +10,8 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The gateway names JSON members after the parameters of methods. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <skipTests>false</skipTests>
     <quorate.version>0.1.0-SNAPSHOT</quorate.version>
@@ -40,6 +42,11 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-monitor</artifactId>
+    </dependency>
+    <!-- Serves the objects over HTTP and JSON: ./seats gateway -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-gateway</artifactId>
     </dependency>
     <!-- Keeps stored collections on disk. Without it, they are on the heap. -->
     <dependency>

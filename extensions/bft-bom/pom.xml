@@ -58,6 +58,11 @@
       </dependency>
       <dependency>
         <groupId>dev.quorate</groupId>
+        <artifactId>bft-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
         <artifactId>bft-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>

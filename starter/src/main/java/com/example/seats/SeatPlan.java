@@ -2,13 +2,14 @@ package com.example.seats;
 
 import dev.quorate.objects.Span;
 import dev.quorate.objects.StoredMap;
+import dev.quorate.objects.WatchRule;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What each replica keeps. Its results may depend on its fields and the arguments only. */
 public final class SeatPlan implements Seats {
     /** The name for each seat. It is on disk, so it may be larger than the heap. */
-    private final StoredMap<String, String> names = new StoredMap<>();
+    private final StoredMap<String, String> names = new StoredMap<>(WatchRule.anyone());
 
     /** What an earlier version of this class has booked. Delete this field unless you have a cluster of that version. */
     private final SortedMap<String, String> booked = new TreeMap<>();

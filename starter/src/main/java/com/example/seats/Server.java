@@ -29,7 +29,8 @@ public final class Server {
 
     /** A new instance of the service, for one replica. */
     static ObjectService service() {
-        return ObjectService.of(Seats.class, SeatPlan::new);
+        // Every client may list all seats, so a proof reveals nothing more.
+        return ObjectService.of(Seats.class, SeatPlan::new).provingTo(client -> true);
     }
 
     public static void main(String... args) throws InterruptedException {

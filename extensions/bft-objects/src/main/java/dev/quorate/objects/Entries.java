@@ -30,8 +30,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Entries<K, V> {
     private final Layout<K, V> layout;
+    private final Type keyType;
+    private final Type valueType;
 
     private Entries(Class<?> object, String field, Class<?> kind, Type key, Type value) {
+        this.keyType = key;
+        this.valueType = value;
         this.layout = new Layout<>(
                 Names.of(object) + "." + field, kind, Codecs.of(key), Codecs.ofImmutable(value, Object.class));
     }
@@ -148,6 +152,16 @@ public final class Entries<K, V> {
         Values<K, V> values = new Values<>(layout);
         proof.declarations().forEach(values::learn);
         return new ProvenValues<>(values, proven);
+    }
+
+    /** The type of its keys, for programs that learn of it only as they run. */
+    public Type keyType() {
+        return keyType;
+    }
+
+    /** The same for its values. */
+    public Type valueType() {
+        return valueType;
     }
 
     @Override

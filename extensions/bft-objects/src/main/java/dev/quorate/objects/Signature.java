@@ -100,7 +100,7 @@ final class Signature {
     }
 
     /** What a caller gets in the end. */
-    private static Type returned(Method method) {
+    static Type returned(Method method) {
         return method.getReturnType() == CompletableFuture.class
                         && method.getGenericReturnType() instanceof ParameterizedType future
                 ? future.getActualTypeArguments()[0]

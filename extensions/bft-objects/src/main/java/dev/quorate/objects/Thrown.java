@@ -135,6 +135,14 @@ final class Thrown {
         }
     }
 
+    Class<? extends Exception> type() {
+        return type;
+    }
+
+    List<Field> fields() {
+        return List.copyOf(fields);
+    }
+
     /** Whether it travels as this class. */
     boolean is(Throwable exception) {
         return type.isInstance(exception) && subclasses.stream().noneMatch(each -> each.isInstance(exception));

@@ -28,6 +28,7 @@ import dev.quorate.operator.status.MayStopCommand;
 import dev.quorate.operator.status.StatusCommand;
 import dev.quorate.operator.status.TopCommand;
 import dev.quorate.operator.usig.UsigCommand;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -113,6 +114,16 @@ public final class OperatorCommand implements Runnable {
      * @param service makes the service in its initial state, which {@code restore} and {@code recover} need
      */
     public static int execute(String name, Supplier<? extends ReplicatedService> service, String... args) {
+        return execute(name, service, List.of(), args);
+    }
+
+    /**
+     * The same with further commands.
+     *
+     * @param more objects with picocli's {@code @Command}, such as the {@code GatewayCommand} of {@code bft-gateway}
+     */
+    public static int execute(
+            String name, Supplier<? extends ReplicatedService> service, List<?> more, String... args) {
         IFactory factory = new IFactory() {
             @Override
             public <K> K create(Class<K> type) throws Exception {
@@ -124,16 +135,18 @@ public final class OperatorCommand implements Runnable {
                         : CommandLine.defaultFactory().create(type);
             }
         };
-        return commandLine(factory).setCommandName(name).execute(args);
+        return commandLine(factory, more).setCommandName(name).execute(args);
     }
 
     static CommandLine commandLine() {
-        return commandLine(CommandLine.defaultFactory());
+        return commandLine(CommandLine.defaultFactory(), List.of());
     }
 
-    private static CommandLine commandLine(IFactory factory) {
+    private static CommandLine commandLine(IFactory factory, List<?> more) {
+        CommandLine program = new CommandLine(new OperatorCommand(), factory);
+        more.forEach(program::addSubcommand);
         // The name of a folder may begin with @.
-        return OneLineErrors.in(new CommandLine(new OperatorCommand(), factory).setExpandAtFiles(false));
+        return OneLineErrors.in(program.setExpandAtFiles(false));
     }
 
     /** Adds to a program those of the commands whose names it has not given to others. Returns the program. */

@@ -96,7 +96,7 @@ class DeployFilesTest {
     void theStartersCommandLineIsTheOneThatTheGuideShows() {
         assertThat(Sources.read(Sources.ROOT.resolve("starter/src/main/java/com/example/seats/Operator.java")))
                 .contains("""
-                    System.exit(OperatorCommand.execute("seats", Server::service, args));
+                    System.exit(OperatorCommand.execute("seats", Server::service, List.of(new GatewayCommand(Seats.class)), args));
                     """);
         assertThat(Sources.read(Sources.ROOT.resolve("starter/seats")))
                 .contains(composeService("operator").at("entrypoint.3").text());

@@ -17,8 +17,8 @@ final class StarterJar {
     static Path build(Path folder) throws IOException {
         Path main = Sources.ROOT.resolve("starter/src/main");
         String classes = folder.resolve("classes").toString();
-        List<String> javac =
-                new ArrayList<>(List.of("-proc:none", "-d", classes, "-cp", System.getProperty("java.class.path")));
+        List<String> javac = new ArrayList<>(
+                List.of("-proc:none", "-parameters", "-d", classes, "-cp", System.getProperty("java.class.path")));
         Programs.filesIn(main.resolve("java")).forEach(source -> javac.add(source.toString()));
         Programs.tool("javac", javac);
 

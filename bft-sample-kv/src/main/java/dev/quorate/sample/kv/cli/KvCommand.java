@@ -56,6 +56,7 @@ final class KvCommand extends KvProgram implements Runnable {
                             CheckProofCommand.class,
                             SizeCommand.class,
                             ShellCommand.class,
+                            KvGatewayCommand.class,
                             BenchCommand.class,
                             WorkloadCommand.class,
                             SoakCommand.class))

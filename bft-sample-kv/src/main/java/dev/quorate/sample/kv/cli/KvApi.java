@@ -1,0 +1,229 @@
+package dev.quorate.sample.kv.cli;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateProof;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.gateway.api.Api;
+import dev.quorate.gateway.api.Problem;
+import dev.quorate.gateway.api.Watchable;
+import dev.quorate.gateway.json.Mappings;
+import dev.quorate.objects.Watch;
+import dev.quorate.sample.kv.FormatException;
+import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvLimits;
+import dev.quorate.sample.kv.KvOperation;
+import dev.quorate.sample.kv.KvResult;
+import dev.quorate.sample.kv.OperationFormat;
+import dev.quorate.sample.kv.ProvenRange;
+import dev.quorate.sample.kv.ResultFormat;
+import java.lang.reflect.Type;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The store as a gateway serves it: once with texts, which people can type, and once with any bytes.
+ *
+ * @param <T> the type of keys and values
+ */
+record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fromBytes) implements Watchable<T, T> {
+    /** What a scan returns. */
+    record Page<T>(List<Entry<T, T>> entries, boolean more) {}
+
+    static List<Api> all() {
+        return List.of(
+                new KvApi<>(String.class, KvApi::encode, KvApi::decode).api("text"),
+                new KvApi<>(byte[].class, Bytes::wrap, Bytes::toArray).api("bytes"));
+    }
+
+    private static Bytes encode(String text) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new IllegalArgumentException("A text is not valid Unicode. Use the paths below /bytes");
+        }
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String decode(Bytes bytes) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(bytes.unsafeBuffer())
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new Problem(
+                    Problem.Kind.NO_RESULT, "A key or a value is not text in UTF-8. Use the paths below /bytes");
+        }
+    }
+
+    private Api api(String name) {
+        Type optional = Mappings.generic(Optional.class, type);
+        List<Api.Call> calls = List.of(
+                call(
+                        "put",
+                        false,
+                        members(List.of("key", "value"), type, type),
+                        void.class,
+                        a -> new KvOperation.Put(bytes(a[0]), bytes(a[1]))),
+                call(
+                        "delete",
+                        false,
+                        members(List.of("key"), type),
+                        boolean.class,
+                        a -> new KvOperation.Delete(bytes(a[0]))),
+                call(
+                        "compare-and-set",
+                        false,
+                        members(List.of("key", "expected", "value"), type, optional, type),
+                        boolean.class,
+                        a -> new KvOperation.CompareAndSet(bytes(a[0]), optionalBytes(a[1]), bytes(a[2]))),
+                call("get", true, members(List.of("key"), type), optional, a -> new KvOperation.Get(bytes(a[0]))),
+                call(
+                        "scan",
+                        true,
+                        members(List.of("from", "to", "limit"), type, optional, int.class),
+                        Mappings.generic(Page.class, type),
+                        a -> new KvOperation.Scan(bytes(a[0]), optionalBytes(a[1]), (Integer) a[2])),
+                call("size", true, Map.of(), long.class, a -> new KvOperation.Size()));
+        return new Api(name, calls, Map.of("entries", this));
+    }
+
+    private static Map<String, Type> members(List<String> names, Type... types) {
+        Map<String, Type> members = new LinkedHashMap<>();
+        names.forEach(name -> members.put(name, types[members.size()]));
+        return members;
+    }
+
+    private Api.Call call(
+            String name,
+            boolean isReadOnly,
+            Map<String, Type> parameters,
+            Type result,
+            Function<Object[], KvOperation> operation) {
+        // A write has the same result in both forms, so either can read its outcome.
+        return new Api.Call(
+                name,
+                isReadOnly ? Optional.empty() : Optional.of(name),
+                isReadOnly,
+                parameters,
+                result,
+                Map.of(),
+                arguments -> OperationFormat.encode(operation.apply(arguments)),
+                this::result);
+    }
+
+    private Bytes bytes(Object value) {
+        if (value == null) {
+            throw new IllegalArgumentException("Give a key or a value, not null");
+        }
+        return toBytes.apply(type.cast(value));
+    }
+
+    private Optional<Bytes> optionalBytes(Object value) {
+        return ((Optional<?>) value).map(this::bytes);
+    }
+
+    private Object result(byte[] answer) throws FormatException {
+        KvResult result = ResultFormat.decode(Bytes.wrap(answer));
+        if (result instanceof KvResult.Refused refused) {
+            throw new Problem(
+                    Problem.Kind.REFUSED,
+                    refused.reason() == KvResult.Reason.STORE_FULL
+                            ? "The store is full. Delete entries, or raise its quota with 'kv limits set DIR quotaMib=N'"
+                            : "The store does not understand the operation. Run the same release of kv as the replicas");
+        } else if (result instanceof KvResult.Applied applied) {
+            return applied.applied();
+        } else if (result instanceof KvResult.Value value) {
+            return value.value().map(fromBytes);
+        } else if (result instanceof KvResult.Page page) {
+            return new Page<>(entries(page.entries()), page.more());
+        }
+        return result instanceof KvResult.Count count ? count.count() : null;
+    }
+
+    private List<Entry<T, T>> entries(List<KvResult.Entry> entries) {
+        return entries.stream()
+                .map(entry -> new Entry<>(fromBytes.apply(entry.key()), fromBytes.apply(entry.value())))
+                .toList();
+    }
+
+    @Override
+    public Type keyType() {
+        return type;
+    }
+
+    @Override
+    public Type valueType() {
+        return type;
+    }
+
+    @Override
+    public boolean hasPrefixes() {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<SequenceNumber> now(BftClient client, Keys<T> keys) {
+        return new KvClient(client).watch(range(keys)).thenApply(MapChanges::position);
+    }
+
+    @Override
+    public Supplier<CompletableFuture<Told<T, T>>> watch(
+            BftClient client, Keys<T> keys, SequenceNumber after, Duration wait) {
+        AtomicReference<SequenceNumber> position = new AtomicReference<>(after);
+        return () -> {
+            CompletableFuture<MapChanges> next = new KvClient(client).watch(range(keys), position.get(), wait);
+            return Watchable.cancelling(next, next.thenApply(told -> {
+                List<Watch.Change<T, T>> changes = told.changes().stream()
+                        .map(change -> new Watch.Change<>(
+                                fromBytes.apply(change.key()), change.value().map(fromBytes)))
+                        .toList();
+                position.set(told.position());
+                return new Told<>(told.position(), new Watch.Changes<>(changes, told.hasGap()));
+            }));
+        };
+    }
+
+    @Override
+    public CompletableFuture<Proof<T, T>> prove(BftClient client, Keys<T> keys) {
+        KeyRange range = range(keys);
+        KvClient kv = new KvClient(client);
+        CompletableFuture<StateProof> asked = range.isSingleKey()
+                ? kv.proveGet(range.from())
+                : kv.proveScan(range.from(), range.to(), KvLimits.MAX_SCAN_ENTRIES);
+        return asked.thenApply(proof -> {
+            try {
+                ProvenRange proven = ProvenRange.check(proof, client.cluster());
+                return new Proof<>(
+                        proven.position().value(), entries(proven.entries()), !proven.more(), proof.toText());
+            } catch (InvalidProofException e) {
+                throw new CompletionException(e);
+            }
+        });
+    }
+
+    private KeyRange range(Keys<T> keys) {
+        if (keys.key().isPresent()) {
+            return KeyRange.key(bytes(keys.key().get()));
+        } else if (keys.prefix().isPresent()) {
+            return KeyRange.withPrefix(bytes(keys.prefix().get()));
+        }
+        Optional<Bytes> next =
+                keys.after().flatMap(last -> KeyRange.key(bytes(last)).to());
+        return new KeyRange(
+                keys.from().map(toBytes).or(() -> next).orElse(Bytes.EMPTY),
+                keys.to().map(toBytes));
+    }
+}

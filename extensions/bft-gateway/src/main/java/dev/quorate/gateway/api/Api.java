@@ -1,0 +1,103 @@
+package dev.quorate.gateway.api;
+
+import dev.quorate.gateway.json.Mappings;
+import dev.quorate.objects.Entries;
+import dev.quorate.objects.RemoteMethod;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.Type;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * What a gateway serves below one path.
+ *
+ * @param name the first part of the path
+ * @param collections by the second part of their paths
+ */
+public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> collections) {
+    /**
+     * A method.
+     *
+     * @param name the second part of its path
+     * @param keptAs its name in the outcome of a call with a key; empty if that does not tell which method it was
+     * @param parameters in their order
+     * @param exceptions those that it declares, with their accessible fields
+     * @param encoder makes the operation from the arguments
+     */
+    public record Call(
+            String name,
+            Optional<String> keptAs,
+            boolean isReadOnly,
+            Map<String, Type> parameters,
+            Type result,
+            Map<Class<? extends Exception>, List<Field>> exceptions,
+            Function<Object[], byte[]> encoder,
+            Decoder decoder) {}
+
+    /** Returns or throws what the cluster has answered. */
+    @FunctionalInterface
+    public interface Decoder {
+        Object decode(byte[] answer) throws Exception;
+    }
+
+    /**
+     * The methods of a replicated interface, and the collections that its {@link Entries} constants name.
+     *
+     * @throws IllegalArgumentException if objects cannot have that interface
+     */
+    public static Api of(Class<?> type) {
+        // A method that is inherited twice is listed twice.
+        Map<String, RemoteMethod> methods = new TreeMap<>();
+        RemoteMethod.of(type)
+                .forEach(method -> methods.putIfAbsent(
+                        method.method().getName() + List.of(method.method().getParameterTypes()), method));
+        Map<String, Watchable<?, ?>> collections = new TreeMap<>();
+        for (Field field : type.getFields()) {
+            if (field.getType() == Entries.class) {
+                Entries<?, ?> entries = (Entries<?, ?>)
+                        Mappings.reflect(() -> Mappings.open(field).get(null));
+                collections.put(field.getName().toLowerCase(Locale.ROOT), new StoredEntries<>(entries));
+            }
+        }
+        return new Api(
+                type.getSimpleName(),
+                methods.values().stream()
+                        .map(method -> call(method, methods.values()))
+                        .toList(),
+                collections);
+    }
+
+    private static Call call(RemoteMethod remote, Collection<RemoteMethod> all) {
+        Method method = remote.method();
+        boolean isOverloaded = all.stream()
+                .anyMatch(other ->
+                        !other.equals(remote) && other.method().getName().equals(method.getName()));
+        boolean sharesStoredName = all.stream()
+                .anyMatch(other -> !other.equals(remote) && other.name().equals(remote.name()));
+        StringBuilder name = new StringBuilder(method.getName());
+        Map<String, Type> parameters = new LinkedHashMap<>();
+        for (Parameter parameter : method.getParameters()) {
+            parameters.put(parameter.getName(), parameter.getParameterizedType());
+            if (isOverloaded) {
+                name.append('_').append(parameter.getType().getSimpleName().replace("[]", "s"));
+            }
+        }
+        return new Call(
+                name.toString(),
+                sharesStoredName ? Optional.empty() : Optional.of(remote.name()),
+                remote.isReadOnly(),
+                parameters,
+                remote.resultType(),
+                remote.exceptions(),
+                remote::encode,
+                remote::decode);
+    }
+}

@@ -1,0 +1,74 @@
+package dev.quorate.gateway.api;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
+import dev.quorate.core.InvocationException;
+import dev.quorate.gateway.json.Json;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Tells what became of the first call with a key.
+ *
+ * @param calls by their names in outcomes
+ */
+record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
+    private static final String PATH = "/outcome";
+
+    Route route() {
+        ObjectNode schema = Json.schema("object");
+        ObjectNode members = schema.putObject("properties");
+        members.set("method", Json.schema("string"));
+        members.set("time", Json.schema("string").put("format", "date-time"));
+        members.putObject("result").put("description", "What the method returned, unless there is a problem");
+        members.set("problem", Json.reference(OpenApi.PROBLEM));
+        schema.putArray("required").add("method").add("time");
+        ObjectNode operation =
+                OpenApi.operation(PATH, "Tells what became of the first call with a key", OpenApi.JSON, schema);
+        OpenApi.parameter(operation, "header", CallRoute.KEY, "The key of the call")
+                .put("required", true)
+                .set("schema", Json.schema("string"));
+        return new Route("GET", PATH, false, operation, this::answer);
+    }
+
+    private CompletableFuture<Route.Reply> answer(Route.Request request) {
+        CallKey key = CallRoute.key(request)
+                .orElseThrow(() -> new IllegalArgumentException("Name the call in the header " + CallRoute.KEY));
+        return request.when(key.outcome(client), found -> {
+            CallKey.Outcome outcome = found.orElseThrow(
+                    () -> new Problem(
+                            Problem.Kind.NO_OUTCOME,
+                            "No call with this key has run so far, or its outcome has expired. One that is under way may still run, so repeat it"));
+            return new Route.Reply(Json.write(out -> write(outcome, out)));
+        });
+    }
+
+    private void write(CallKey.Outcome outcome, JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        out.writeStringField("method", outcome.method());
+        out.writeStringField("time", outcome.time().toString());
+        try {
+            Json.Content result = result(outcome);
+            out.writeFieldName("result");
+            result.writeTo(out);
+        } catch (InvocationException | Problem e) {
+            out.writeFieldName("problem");
+            Problem.of(e).writeTo(out);
+        }
+        out.writeEndObject();
+    }
+
+    private Json.Content result(CallKey.Outcome outcome) {
+        byte[] answer = outcome.result();
+        if (!calls.containsKey(outcome.method())) {
+            // The answer may also be a declared exception.
+            throw new Problem(
+                    Problem.Kind.OUTCOME_UNKNOWN,
+                    "The gateway has no method of this name, or several. Repeat the call to get its result");
+        }
+        return calls.get(outcome.method()).decode(answer);
+    }
+}

@@ -1,0 +1,61 @@
+package dev.quorate.gateway.api;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.gateway.json.Json;
+import dev.quorate.gateway.json.Mappings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** All paths of a gateway. Immutable. */
+public final class Routes {
+    public static final String JSON = OpenApi.JSON;
+    public static final String EVENTS = "text/event-stream";
+    public static final String DESCRIPTION = "/openapi.json";
+
+    private final Map<String, Route> byPath = new TreeMap<>();
+
+    /** @throws IllegalArgumentException if two things have one path, or a type has no JSON */
+    public Routes(BftClient client, List<Api> apis) {
+        Mappings mappings = new Mappings();
+        mappings.schemas().set(OpenApi.PROBLEM, Problem.schema());
+        Map<String, CallRoute> kept = new HashMap<>();
+        for (Api api : apis) {
+            String parent = "/" + api.name() + "/";
+            for (Api.Call call : api.calls()) {
+                CallRoute route = new CallRoute(client, parent + call.name(), call, mappings);
+                call.keptAs().ifPresent(name -> kept.put(name, route));
+                add(route.route());
+            }
+            api.collections()
+                    .forEach((name, collection) -> new CollectionRoutes<>(client, collection, mappings)
+                            .routes(parent + name)
+                            .forEach(this::add));
+        }
+        add(new OutcomeRoute(client, kept).route());
+        String title = apis.stream().map(Api::name).collect(Collectors.joining(", "));
+        Route.Reply description = new Route.Reply(OpenApi.document(title, byPath.values(), mappings.schemas()));
+        add(new Route(
+                "GET", DESCRIPTION, false, Json.object(), request -> CompletableFuture.completedFuture(description)));
+    }
+
+    private void add(Route route) {
+        if (byPath.put(route.path(), route) != null) {
+            throw new IllegalArgumentException("two methods have the path " + route.path() + ": rename one");
+        }
+    }
+
+    /** Throws a {@link Problem} if there is none. */
+    public Route find(String verb, String path) {
+        Route route = byPath.get(path);
+        if (route == null) {
+            throw new Problem(Problem.Kind.NOT_FOUND, "There is no such path. GET " + DESCRIPTION + " lists them all");
+        } else if (!route.verb().equals(verb)) {
+            throw new Problem(Problem.Kind.NOT_FOUND, "Use " + route.verb() + " for this path");
+        }
+        return route;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorate.gateway.api;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.objects.Entries;
+import dev.quorate.objects.ProvenValues;
+import dev.quorate.objects.Span;
+import dev.quorate.objects.Watch;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/** A stored collection of a replicated object. */
+record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
+    @Override
+    public Type keyType() {
+        return entries.keyType();
+    }
+
+    @Override
+    public Type valueType() {
+        return entries.valueType();
+    }
+
+    @Override
+    public boolean hasPrefixes() {
+        return keyType() == String.class;
+    }
+
+    @Override
+    public CompletableFuture<SequenceNumber> now(BftClient client, Keys<K> keys) {
+        return entries.watchAsync(client, span(keys)).thenApply(Watch::position);
+    }
+
+    @Override
+    public Supplier<CompletableFuture<Told<K, V>>> watch(
+            BftClient client, Keys<K> keys, SequenceNumber after, Duration wait) {
+        Watch<K, V> watch = entries.watch(client, span(keys), after);
+        return () -> {
+            CompletableFuture<Watch.Changes<K, V>> next = watch.nextAsync(wait);
+            return Watchable.cancelling(next, next.thenApply(changes -> new Told<>(watch.position(), changes)));
+        };
+    }
+
+    @Override
+    public CompletableFuture<Proof<K, V>> prove(BftClient client, Keys<K> keys) {
+        Span<K> span = span(keys);
+        return entries.prove(client, span).thenApply(proof -> {
+            try {
+                ProvenValues<K, V> proven = entries.check(proof, client.cluster());
+                return new Proof<>(
+                        proven.position().value(),
+                        proven.entries().stream()
+                                .map(entry -> new Entry<>(entry.getKey(), entry.getValue()))
+                                .toList(),
+                        proven.covers(span),
+                        proof.toText());
+            } catch (InvalidProofException e) {
+                throw new CompletionException(e);
+            }
+        });
+    }
+
+    @SuppressWarnings("unchecked") // The prefix was read for the type of the keys.
+    private Span<K> span(Keys<K> keys) {
+        if (keys.key().isPresent()) {
+            return Span.key(keys.key().get());
+        } else if (keys.prefix().isPresent()) {
+            return (Span<K>) Span.startingWith((String) keys.prefix().get());
+        }
+        Span<K> start = keys.from()
+                .map(Span::from)
+                .or(() -> keys.after().map(Span::after))
+                .orElseGet(Span::all);
+        return keys.to().map(start::before).orElse(start);
+    }
+}

@@ -1,0 +1,116 @@
+package dev.quorate.gateway.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+
+/** Reads JSON strictly and within limits, and writes it. Thread-safe. */
+public final class Json {
+    private static final int MAX_DEPTH = 64;
+    private static final int MAX_NUMBER_LENGTH = 100;
+
+    /** A tree takes far more memory than its text. */
+    private static final int MAX_TOKENS = 250_000;
+
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_DEPTH)
+                    .maxNumberLength(MAX_NUMBER_LENGTH)
+                    .maxTokenCount(MAX_TOKENS)
+                    .build())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            // The keys of maps are names, too. They must not pile up in a table.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build());
+
+    /** Writes one value. */
+    @FunctionalInterface
+    public interface Content {
+        void writeTo(JsonGenerator out) throws IOException;
+    }
+
+    private Json() {}
+
+    /** Reads UTF-8. Throws an {@link IllegalArgumentException} that says what is wrong. */
+    public static JsonNode read(byte[] bytes) {
+        try {
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            if (text.indexOf(0) >= 0) {
+                throw new CharacterCodingException(); // UTF-16 without a byte order mark.
+            }
+            return read(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text);
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("The body is not text in UTF-8. Send it in that encoding", e);
+        }
+    }
+
+    /** The same for a text. */
+    public static JsonNode read(String text) {
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            JsonNode json = MAPPER.readTree(parser);
+            if (json == null || parser.nextToken() != null) {
+                throw new IllegalArgumentException("Send exactly one JSON value");
+            }
+            return json;
+        } catch (StreamConstraintsException e) {
+            throw new IllegalArgumentException(
+                    "The JSON exceeds a limit, so send less: "
+                            + e.getOriginalMessage().replaceFirst(", from `.*`", ""),
+                    e);
+        } catch (JsonProcessingException e) {
+            JsonLocation at = e.getLocation();
+            // Jackson's advice is about its own options, which the caller cannot set.
+            String why = e.getOriginalMessage()
+                    .replaceFirst("(?s)(: enable `| \\((not recognized as|start marker|for \\w+ starting)).*", "");
+            throw new IllegalArgumentException(
+                    "Invalid JSON in line " + at.getLineNr() + ", column " + at.getColumnNr() + ": " + why, e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** One line in UTF-8, with its line break. */
+    public static byte[] write(Content content) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = MAPPER.createGenerator(bytes)) {
+            content.writeTo(out);
+            out.writeRaw('\n');
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    public static ObjectNode object() {
+        return MAPPER.createObjectNode();
+    }
+
+    /** The schema of one of JSON's types. */
+    public static ObjectNode schema(String type) {
+        return object().put("type", type);
+    }
+
+    /** The schema with this name in the description. */
+    public static ObjectNode reference(String name) {
+        return object().put("$ref", "#/components/schemas/" + name);
+    }
+}

@@ -1,0 +1,84 @@
+package dev.quorate.gateway.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * How the values of one type are read, written and described. The three are made in one place, so that they agree.
+ *
+ * @param reader gets no null. Throws an {@link IllegalArgumentException} that says what it expects
+ * @param writer gets no null
+ */
+public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writer writer, Absence absence) {
+    /** Writes a value. */
+    @FunctionalInterface
+    public interface Writer {
+        void write(Object value, JsonGenerator out) throws IOException;
+    }
+
+    /** What JSON's null stands for. */
+    public enum Absence {
+        /** Nothing, because the type is primitive. */
+        REFUSED,
+        NULL,
+        /** An empty {@code Optional}. Such a member may also be left out. */
+        EMPTY
+    }
+
+    Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writer writer) {
+        this(schema, reader, writer, Absence.NULL);
+    }
+
+    /** Throws an {@link IllegalArgumentException} that names the place of a mistake. */
+    public Object read(JsonNode json) {
+        if (!json.isNull() && !json.isMissingNode()) {
+            return reader.apply(json);
+        } else if (absence == Absence.EMPTY) {
+            return Optional.empty();
+        }
+        require(json.isNull(), "this member, but it is missing");
+        require(absence == Absence.NULL, "a value, not null");
+        return null;
+    }
+
+    /** Reads a member or an element. */
+    Object read(JsonNode json, Object place) {
+        try {
+            return read(json);
+        } catch (IllegalArgumentException e) {
+            String message = String.valueOf(e.getMessage());
+            throw new IllegalArgumentException("/" + place + (message.startsWith("/") ? "" : ": ") + message, e);
+        }
+    }
+
+    public void write(Object value, JsonGenerator out) throws IOException {
+        if (value == null) {
+            out.writeNull();
+        } else {
+            writer.write(value, out);
+        }
+    }
+
+    /** Whether its JSON is a string. */
+    public boolean isText() {
+        return schema.path("type").asText().equals("string");
+    }
+
+    /** The mapping of a type that is made from this one, and has the same JSON. */
+    Mapping as(Function<Object, Object> make, Function<Object, Object> takeApart) {
+        return new Mapping(
+                schema,
+                json -> make.apply(reader.apply(json)),
+                (value, out) -> writer.write(takeApart.apply(value), out));
+    }
+
+    static void require(boolean condition, String expected) {
+        if (!condition) {
+            throw new IllegalArgumentException("expected " + expected);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package dev.quorate.gateway.json;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Makes the {@link Mapping} of each type that replicated objects allow, and collects the schemas that have names. For one thread. */
+public final class Mappings {
+    private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+
+    private final Map<JavaType, Mapping> named = new HashMap<>();
+    private final ObjectNode schemas = Json.object();
+
+    /** A class with type arguments. */
+    public static Type generic(Class<?> type, Type... arguments) {
+        return TYPES.constructParametricType(
+                type, Stream.of(arguments).map(TYPES::constructType).toArray(JavaType[]::new));
+    }
+
+    /** The schemas to which those of the mappings refer, by name. Others may be added. */
+    public ObjectNode schemas() {
+        return schemas;
+    }
+
+    public Mapping of(Type declared) {
+        JavaType type = TYPES.constructType(declared);
+        Class<?> raw = type.getRawClass();
+        Optional<Mapping> scalar = Scalars.of(raw);
+        if (scalar.isPresent()) {
+            return scalar.get();
+        } else if (raw.isRecord() || raw.isSealed()) {
+            return named.containsKey(type)
+                    ? named.get(type)
+                    : name(type, raw.isRecord() ? ofRecord(type) : ofSealed(type));
+        } else if (raw == Optional.class) {
+            return Composites.optional(of(type.containedType(0)));
+        } else if (type.isCollectionLikeType()) {
+            return Composites.array(of(type.getContentType()), () -> collection(raw));
+        } else if (type.isMapLikeType()) {
+            // Sorted, so that a repeated call is the same call even if its caller lists the keys in another order.
+            Supplier<Map<Object, Object>> empty = raw == LinkedHashMap.class ? LinkedHashMap::new : TreeMap::new;
+            return type.getKeyType().hasRawClass(String.class)
+                    ? Composites.dictionary(of(type.getContentType()), empty)
+                    : Composites.entries(of(type.getKeyType()), of(type.getContentType()), empty);
+        }
+        throw new IllegalArgumentException(
+                raw.getName() + " has no JSON: use a type that docs/guides/gateway.md lists");
+    }
+
+    private static Collection<Object> collection(Class<?> type) {
+        if (Set.class.isAssignableFrom(type)) {
+            return type == LinkedHashSet.class ? new LinkedHashSet<>() : new TreeSet<>();
+        }
+        return Deque.class.isAssignableFrom(type) ? new ArrayDeque<>() : new ArrayList<>();
+    }
+
+    /** An object with these members, in their order. In Java, it is an array of their values. */
+    public Mapping object(Map<String, Type> members) {
+        Map<String, Mapping> mappings = new LinkedHashMap<>();
+        members.forEach((name, type) -> mappings.put(name, of(type)));
+        return Composites.object(mappings);
+    }
+
+    /** The first components of a record. In Java, they are an array. */
+    public Mapping prefix(Type record) {
+        return Composites.firstOf(components(TYPES.constructType(record)).values().stream()
+                .map(this::of)
+                .toList());
+    }
+
+    /** One of these exceptions, with its accessible fields. It is only written. */
+    public Mapping exceptions(Map<Class<? extends Exception>, List<Field>> declared) {
+        Map<Class<?>, Mapping> classes = new LinkedHashMap<>();
+        declared.forEach((type, fields) -> {
+            Map<String, Field> visible = new LinkedHashMap<>();
+            fields.forEach(field -> visible.putIfAbsent(field.getName(), field));
+            Map<String, Type> members = new LinkedHashMap<>();
+            visible.forEach((name, field) -> members.put(name, field.getGenericType()));
+            classes.put(
+                    type,
+                    object(members)
+                            .as(
+                                    values -> values,
+                                    thrown -> visible.values().stream()
+                                            .map(field -> reflect(() -> field.get(thrown)))
+                                            .toArray()));
+        });
+        return Composites.choice(classes);
+    }
+
+    private static Map<String, Type> components(JavaType record) {
+        Map<String, Type> members = new LinkedHashMap<>();
+        for (RecordComponent component : record.getRawClass().getRecordComponents()) {
+            members.put(component.getName(), TYPES.resolveMemberType(component.getGenericType(), record.getBindings()));
+        }
+        return members;
+    }
+
+    private Mapping ofRecord(JavaType type) {
+        List<RecordComponent> components = List.of(type.getRawClass().getRecordComponents());
+        List<Method> accessors =
+                components.stream().map(each -> open(each.getAccessor())).toList();
+        Class<?>[] parameters =
+                components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+        Constructor<?> constructor = open(reflect(() -> type.getRawClass().getDeclaredConstructor(parameters)));
+        return object(components(type))
+                .as(
+                        values -> reflect(() -> constructor.newInstance((Object[]) values)),
+                        record -> accessors.stream()
+                                .map(accessor -> reflect(() -> accessor.invoke(record)))
+                                .toArray());
+    }
+
+    private Mapping ofSealed(JavaType type) {
+        Map<Class<?>, Mapping> classes = new LinkedHashMap<>();
+        for (Class<?> permitted : type.getRawClass().getPermittedSubclasses()) {
+            classes.put(permitted, of(TYPES.constructSpecializedType(type, permitted)));
+        }
+        return Composites.choice(classes);
+    }
+
+    /** Generators make a type of each named schema. */
+    private Mapping name(JavaType type, Mapping mapping) {
+        String name = nameOf(type);
+        for (int i = 2; schemas.has(name); i++) {
+            name = nameOf(type) + i;
+        }
+        schemas.set(name, mapping.schema());
+        named.put(type, new Mapping(Json.reference(name), mapping.reader(), mapping.writer()));
+        return named.get(type);
+    }
+
+    private static String nameOf(JavaType type) {
+        return type.getRawClass().getSimpleName().replace("[]", "s").replaceAll("\\W", "_")
+                + type.getBindings().getTypeParameters().stream()
+                        .map(each -> "_" + nameOf(each))
+                        .collect(Collectors.joining());
+    }
+
+    /** Makes a member of the application accessible. */
+    public static <M extends AccessibleObject> M open(M member) {
+        if (!member.trySetAccessible()) {
+            throw new IllegalArgumentException(
+                    member + " is closed to reflection: let module-info.java open its package to dev.quorate.gateway");
+        }
+        return member;
+    }
+
+    /** An access by reflection. */
+    @FunctionalInterface
+    public interface Reflection<T> {
+        T get() throws ReflectiveOperationException;
+    }
+
+    /** What the application throws, such as a record that refuses its values, becomes an {@link IllegalArgumentException}. */
+    public static <T> T reflect(Reflection<T> access) {
+        try {
+            return access.get();
+        } catch (InvocationTargetException e) {
+            throw new IllegalArgumentException(
+                    Objects.toString(e.getCause().getMessage(), e.getCause().toString()), e);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(e.getMessage(), e);
+        }
+    }
+}

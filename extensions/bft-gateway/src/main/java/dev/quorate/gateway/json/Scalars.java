@@ -1,0 +1,220 @@
+package dev.quorate.gateway.json;
+
+import static dev.quorate.gateway.json.Mapping.require;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.lang.invoke.MethodType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.YearMonth;
+import java.time.format.DateTimeFormatter;
+import java.util.Base64;
+import java.util.Currency;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.regex.Pattern;
+
+/** The types that have no parts. What JavaScript would round is a string. */
+final class Scalars {
+    /** Parsing takes quadratic time. The replicas accept no longer number. */
+    private static final int MAX_DIGITS = 10_000;
+
+    private static final String INTEGER = "^-?[0-9]+$";
+    private static final List<String> NOT_FINITE = List.of("NaN", "Infinity", "-Infinity");
+    private static final Map<Class<?>, Mapping> ALL = new HashMap<>();
+
+    static {
+        ALL.put(Void.class, new Mapping(Json.schema("null"), json -> null, (value, out) -> out.writeNull()));
+        ALL.put(
+                Boolean.class,
+                new Mapping(Json.schema("boolean"), Scalars::truth, (value, out) -> out.writeBoolean((Boolean) value)));
+        integer(Byte.class, Byte.MIN_VALUE, Byte.MAX_VALUE, value -> (byte) value);
+        integer(Short.class, Short.MIN_VALUE, Short.MAX_VALUE, value -> (short) value);
+        integer(Integer.class, Integer.MIN_VALUE, Integer.MAX_VALUE, value -> value);
+        floating(Float.class, Float::valueOf, (value, out) -> out.writeNumber((Float) value));
+        floating(Double.class, Double::valueOf, (value, out) -> out.writeNumber((Double) value));
+
+        text(String.class, "a string", text -> text, text -> text);
+        text(Character.class, "a string of one UTF-16 character", Scalars::character, String::valueOf);
+        text(
+                        byte[].class,
+                        "a string of bytes in Base64",
+                        Base64.getDecoder()::decode,
+                        Base64.getEncoder()::encodeToString)
+                .put("contentEncoding", "base64");
+        matching(
+                Long.class,
+                "an integer of 64 bits in a string, such as \"12\"",
+                INTEGER,
+                Long::valueOf,
+                String::valueOf);
+        matching(BigInteger.class, "an integer in a string, such as \"12\"", INTEGER, BigInteger::new, String::valueOf);
+        matching(
+                BigDecimal.class,
+                "a decimal in a string, such as \"12.50\"",
+                "^-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?$",
+                BigDecimal::new,
+                Scalars::decimal);
+        matching(
+                UUID.class,
+                "a UUID with its hyphens",
+                "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$",
+                UUID::fromString,
+                String::valueOf);
+        text(Currency.class, "a currency's code, such as \"EUR\"", Currency::getInstance, Currency::getCurrencyCode);
+
+        text(Instant.class, "a time such as \"2030-01-31T12:00:00Z\"", Instant::parse, String::valueOf)
+                .put("format", "date-time");
+        text(
+                        OffsetDateTime.class,
+                        "a time such as \"2030-01-31T12:00:00+01:00\"",
+                        OffsetDateTime::parse,
+                        DateTimeFormatter.ISO_OFFSET_DATE_TIME::format)
+                .put("format", "date-time");
+        text(LocalDate.class, "a date such as \"2030-01-31\"", LocalDate::parse, String::valueOf)
+                .put("format", "date");
+        text(
+                LocalTime.class,
+                "a time such as \"12:00:00\"",
+                LocalTime::parse,
+                DateTimeFormatter.ISO_LOCAL_TIME::format);
+        text(
+                LocalDateTime.class,
+                "a time such as \"2030-01-31T12:00:00\"",
+                LocalDateTime::parse,
+                DateTimeFormatter.ISO_LOCAL_DATE_TIME::format);
+        // Unlike toString, the formatter writes the sign that parse needs after the year 9999.
+        text(
+                YearMonth.class,
+                "a month such as \"2030-01\"",
+                YearMonth::parse,
+                DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT)::format);
+        text(Duration.class, "a duration such as \"PT1H30M\"", Duration::parse, String::valueOf);
+        text(Period.class, "a period such as \"P1Y2M3D\"", Period::parse, String::valueOf);
+    }
+
+    private Scalars() {}
+
+    /** Empty for any other type. */
+    static Optional<Mapping> of(Class<?> type) {
+        if (type.isEnum()) {
+            return Optional.of(constants(type));
+        }
+        return Optional.ofNullable(ALL.get(MethodType.methodType(type).wrap().returnType()))
+                .map(boxed -> type.isPrimitive()
+                        ? new Mapping(boxed.schema(), boxed.reader(), boxed.writer(), Mapping.Absence.REFUSED)
+                        : boxed);
+    }
+
+    private static Mapping constants(Class<?> type) {
+        Map<String, Object> constants = new LinkedHashMap<>();
+        for (Object constant : type.getEnumConstants()) {
+            constants.put(((Enum<?>) constant).name(), constant);
+        }
+        ObjectNode schema = Json.schema("string");
+        constants.keySet().forEach(schema.putArray("enum")::add);
+        String expected = "one of " + constants.keySet();
+        return new Mapping(
+                schema,
+                json -> {
+                    require(constants.containsKey(json.textValue()), expected);
+                    return constants.get(json.textValue());
+                },
+                (value, out) -> out.writeString(((Enum<?>) value).name()));
+    }
+
+    private static boolean truth(JsonNode json) {
+        require(json.isBoolean(), "true or false");
+        return json.booleanValue();
+    }
+
+    private static char character(String text) {
+        require(text.length() == 1, "one character");
+        return text.charAt(0);
+    }
+
+    /** Both forms keep the scale. The plain one would be huge for an extreme exponent. */
+    private static String decimal(BigDecimal value) {
+        return value.scale() >= 0 && value.scale() <= 100 ? value.toPlainString() : value.toString();
+    }
+
+    private static <T> void integer(Class<T> type, int min, int max, IntFunction<T> narrow) {
+        String expected = "an integer from " + min + " to " + max + ", without quotes or a point";
+        ALL.put(
+                type,
+                new Mapping(
+                        Json.schema("integer").put("minimum", min).put("maximum", max),
+                        json -> {
+                            require(json.isInt() && json.intValue() >= min && json.intValue() <= max, expected);
+                            return narrow.apply(json.intValue());
+                        },
+                        (value, out) -> out.writeNumber(((Number) value).intValue())));
+    }
+
+    private static <T extends Number> void floating(Class<T> type, Function<String, T> parse, Mapping.Writer writer) {
+        ObjectNode schema = Json.object();
+        ArrayNode forms = schema.putArray("anyOf").add(Json.schema("number"));
+        NOT_FINITE.forEach(forms.addObject().put("type", "string").putArray("enum")::add);
+        ALL.put(
+                type,
+                new Mapping(
+                        schema,
+                        json -> {
+                            require(json.isNumber() || NOT_FINITE.contains(json.asText()), "a number without quotes");
+                            T value = parse.apply(json.asText());
+                            require(json.isTextual() || Double.isFinite(value.doubleValue()), "a smaller number");
+                            return value;
+                        },
+                        writer));
+    }
+
+    private static <T> void matching(
+            Class<T> type, String expected, String regex, Function<String, T> parse, Function<T, String> print) {
+        Pattern pattern = Pattern.compile(regex);
+        Function<String, T> checked = text -> {
+            require(text.length() <= MAX_DIGITS && pattern.matcher(text).matches(), expected);
+            return parse.apply(text);
+        };
+        text(type, expected, checked, print).put("pattern", regex).put("maxLength", MAX_DIGITS);
+    }
+
+    /** Returns its schema. */
+    @SuppressWarnings("UnusedException") // The parsers' messages repeat the input, which may be huge.
+    private static <T> ObjectNode text(
+            Class<T> type, String expected, Function<String, T> parse, Function<T, String> print) {
+        ObjectNode schema = type == String.class
+                ? Json.schema("string")
+                : Json.schema("string").put("description", expected);
+        ALL.put(
+                type,
+                new Mapping(
+                        schema,
+                        json -> {
+                            require(json.isTextual(), expected);
+                            try {
+                                return parse.apply(json.textValue());
+                            } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
+                                throw new IllegalArgumentException("expected " + expected);
+                            }
+                        },
+                        (value, out) -> out.writeString(print.apply(type.cast(value)))));
+        return schema;
+    }
+}

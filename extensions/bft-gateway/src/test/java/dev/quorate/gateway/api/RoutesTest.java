@@ -1,0 +1,212 @@
+package dev.quorate.gateway.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.gateway.Bank;
+import dev.quorate.gateway.ScriptedClient;
+import dev.quorate.gateway.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RoutesTest {
+    private static final String PAY = "{'transfer':{'from':'bank','to':'ann','cents':'9007199254740993'}}";
+    private static final String OVERDRAW = "{'transfer':{'from':'bob','to':'ann','cents':'7'}}";
+
+    private Routes routes = new Routes(Bank.local(), List.of(Api.of(Bank.class)));
+
+    private ScriptedClient scripted() {
+        ScriptedClient client = new ScriptedClient();
+        routes = new Routes(client, List.of(Api.of(Bank.class)));
+        return client;
+    }
+
+    private CompletableFuture<Route.Reply> ask(
+            String verb, String path, Map<String, List<String>> query, String body, String... headers) {
+        return routes.find(verb, path)
+                .answer(new Route.Request(
+                        query, name -> List.of(headers), body.replace('\'', '"').getBytes(UTF_8), Runnable::run));
+    }
+
+    private CompletableFuture<Route.Reply> call(String method, String body, String... key) {
+        return ask("POST", "/Bank/" + method, Map.of(), body, key);
+    }
+
+    private CompletableFuture<Route.Reply> outcome(String... key) {
+        return ask("GET", "/outcome", Map.of(), "", key);
+    }
+
+    private CompletableFuture<Route.Reply> watch(
+            String collection, Map<String, List<String>> query, String... lastEvent) {
+        return ask("GET", "/Bank/" + collection + "/watch", query, "", lastEvent);
+    }
+
+    private static CompletableFuture<Route.Reply> next(CompletableFuture<Route.Reply> part) {
+        return part.join().rest().orElseThrow().get();
+    }
+
+    private static String text(CompletableFuture<Route.Reply> reply) {
+        byte[] body = reply.handle((done, failure) ->
+                        failure == null ? done.body() : Problem.of(failure).toJson())
+                .join();
+        return new String(body, UTF_8).replace('"', '\'').strip();
+    }
+
+    @Test
+    void aCallWithAKeyRunsOnce() {
+        assertThat(text(outcome("k"))).contains("no-outcome", "'outcome':'unknown'");
+        assertThat(text(call("transfer", PAY, "k"))).isEqualTo("'0'");
+        assertThat(text(call("transfer", PAY, "\"k\""))).isEqualTo("'0'");
+        assertThat(text(call("balance", "{'account':'ann'}"))).isEqualTo("'9007199254740993'");
+        assertThat(text(outcome("k")))
+                .isEqualTo("{'method':'Bank.transfer','time':'2030-01-01T00:00:00Z','result':'0'}");
+        assertThat(text(call("transfer", OVERDRAW, "k"))).contains("key-conflict", "422");
+        assertThat(text(call("transfer", PAY))).isEqualTo("'1'");
+    }
+
+    @Test
+    void aDeclaredExceptionHasItsFields() {
+        String problem = "{'type':'urn:quorate:problem:exception','title':'exception','status':409,'outcome':'refused',"
+                + "'detail':'too little money','exception':{'DeniedException':{'missing':'7'}}}";
+        assertThat(text(call("transfer", OVERDRAW, "k"))).isEqualTo(problem);
+        assertThat(text(outcome("k"))).endsWith("'problem':" + problem + "}");
+    }
+
+    @Test
+    void overloadedMethodsHavePathsOfTheirOwn() {
+        assertThat(text(call("repeat_String_int", "{'text':'a','times':2}", "k")))
+                .isEqualTo("'aa'");
+        assertThat(text(call("repeat_String", "{'text':'a'}"))).isEqualTo("null");
+        assertThat(text(outcome("k"))).contains("Repeat the call").doesNotContain("'result'");
+    }
+
+    @Test
+    void anInvalidRequestIsNotSent() {
+        ScriptedClient client = scripted();
+        assertThat(text(call("transfer", OVERDRAW.replace("7", "0")))).contains("400", "/transfer: not positive");
+        assertThat(text(call("transfer", "null"))).contains("400", "expected an object");
+        assertThat(text(call("transfer", ""))).contains("400", "/transfer: expected this member");
+        assertThat(text(call("transfer", PAY, "a", "b"))).contains("400", "only once");
+        for (String key : List.of("", "é", "\"a", "a".repeat(256))) {
+            assertThat(text(call("transfer", PAY, key))).contains("400", "printable ASCII");
+        }
+        assertThat(text(outcome())).contains("400", "Name the call");
+        assertThat(client.calls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REFUSED, 409, refused", "OVERLOADED, 429, refused", "SERVICE_FAILED, 500, refused",
+                "RESULT_TOO_LARGE, 502, executed",
+        "TIMEOUT, 504, unknown", "CLOSED, 504, unknown", "SESSION_EVICTED, 504, unknown", "NUMBER_TOO_OLD, 504, unknown"
+    })
+    void aFailureTellsWhetherTheCallHasRun(InvocationException.Reason reason, int status, String outcome) {
+        ScriptedClient client = scripted();
+        CompletableFuture<Route.Reply> reply = call("transfer", PAY);
+        client.calls.remove().completeExceptionally(new InvocationException(reason, "why"));
+        assertThat(text(reply)).contains("'status':" + status + ",'outcome':'" + outcome + "'");
+    }
+
+    @Test
+    void anAnswerThatCannotBeReadIsNoRefusal() {
+        ScriptedClient client = scripted();
+        CompletableFuture<Route.Reply> reply = call("transfer", PAY);
+        client.calls.remove().complete(new byte[0]);
+        assertThat(text(reply)).contains("'outcome':'executed'");
+    }
+
+    @Test
+    void aReadIsNotInvoked() {
+        scripted();
+        assertThat(call("balance", "{'account':'ann'}")).isCompleted();
+    }
+
+    @Test
+    void aWatchResumesAfterAnEvent() {
+        Map<String, List<String>> ann = Map.of("prefix", List.of("an"));
+        CompletableFuture<Route.Reply> start = watch("balances", ann);
+        assertThat(text(start)).isEqualTo("id: 0\nevent: start\ndata: []");
+        call("transfer", PAY).join();
+        assertThat(text(next(start)))
+                .isEqualTo("id: 1\nevent: changes\ndata: [{'key':'ann','value':'9007199254740993'}]");
+        call("transfer", PAY).join();
+        assertThat(text(next(watch("balances", ann, "1"))))
+                .isEqualTo("id: 2\nevent: changes\ndata: [{'key':'ann','value':'18014398509481986'}]");
+    }
+
+    @Test
+    void theQuerySelectsKeys() {
+        call("transfer", PAY).join();
+        call("transfer", PAY.replace("ann", "bob")).join();
+        assertThat(selected("balances", Map.of("key", List.of("bob")))).containsExactly("'bob'");
+        assertThat(selected("balances", Map.of("from", List.of("ann"), "to", List.of("bank"))))
+                .containsExactly("'ann'");
+        assertThat(selected("balances", Map.of("after", List.of("bank")))).containsExactly("'bob'");
+        assertThat(selected("turnover", Map.of("key", List.of("{\"from\":\"bank\",\"to\":\"bob\"}"))))
+                .containsExactly("{'from':'bank','to':'bob'}");
+        assertThat(text(watch("balances", Map.of("kye", List.of("a"))))).contains("400", "Remove 'kye'");
+        assertThat(text(watch("balances", Map.of("key", List.of("a"), "to", List.of("b")))))
+                .contains("400", "alone");
+        assertThat(text(watch("balances", Map.of("from", List.of("b"), "to", List.of("a")))))
+                .contains("400");
+        assertThat(text(watch("bookings", Map.of("key", List.of("a"))))).contains("400", "key: expected an integer");
+        assertThat(text(watch("balances", Map.of(), "-1"))).contains("400", "Last-Event-ID");
+        assertThat(text(watch("secret", Map.of(), "0"))).contains("409");
+    }
+
+    private List<String> selected(String collection, Map<String, List<String>> query) {
+        String data = text(next(watch(collection, query, "0"))).replaceFirst("(?s).*data: ", "");
+        return Json.read(data.replace('\'', '"')).findValues("key").stream()
+                .map(key -> key.toString().replace('"', '\''))
+                .toList();
+    }
+
+    @Test
+    void aWatchOutlastsTimeoutsAndReportsGaps() {
+        ScriptedClient client = scripted();
+        CompletableFuture<Route.Reply> part = next(watch("balances", Map.of()));
+        client.watches.remove().completeExceptionally(new InvocationException(InvocationException.Reason.TIMEOUT, ""));
+        assertThat(text(part)).startsWith(": too few replicas");
+        part = next(part);
+        client.watches.remove().complete(new MapChanges(List.of(), new SequenceNumber(5), false));
+        assertThat(text(part)).isEqualTo("id: 5");
+        part = next(part);
+        client.watches.remove().complete(new MapChanges(List.of(), new SequenceNumber(9), true));
+        assertThat(text(part)).isEqualTo("id: 9\nevent: gap\ndata: []");
+    }
+
+    @Test
+    void theDescriptionHasEveryPathAndEverySchemaThatItNames() {
+        JsonNode document =
+                Json.read(ask("GET", Routes.DESCRIPTION, Map.of(), "").join().body());
+        assertThat(document.get("openapi").asText()).isEqualTo("3.1.0");
+        assertThat(document.get("paths").fieldNames())
+                .toIterable()
+                .hasSize(13)
+                .contains("/outcome", "/Bank/balances/proof");
+        assertThat(document.findValuesAsText("$ref"))
+                .isNotEmpty()
+                .allMatch(name -> document.at(name.substring(1)).isObject());
+        assertThat(document.at("/paths/~1Bank~1transfer/post").toString())
+                .contains("Idempotency-Key", "DeniedException", "/Transfer");
+    }
+
+    @Test
+    void theGuideListsEveryProblem() throws IOException {
+        String guide = Files.readString(Path.of("../../docs/guides/gateway.md"));
+        for (Problem.Kind kind : Problem.Kind.values()) {
+            assertThat(guide).contains("| " + kind.status() + " | `" + kind.title() + "` | " + kind.outcome() + " |");
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package dev.quorate.gateway.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.Limits;
+import dev.quorate.gateway.Bank;
+import dev.quorate.gateway.ScriptedClient;
+import dev.quorate.gateway.api.Api;
+import dev.quorate.gateway.api.Routes;
+import dev.quorate.junit.Ports;
+import dev.quorate.testing.Patience;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ServerTest {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    private final ScriptedClient client = new ScriptedClient();
+
+    private Server start(InetSocketAddress address) {
+        Routes routes = new Routes(client, List.of(Api.of(Bank.class)));
+        return new Server(
+                address, Optional.empty(), routes, new Guard("secret", List.of()), Capacity.of(Limits.defaults()));
+    }
+
+    private static Socket send(Server server, String line, String body) throws IOException {
+        Socket socket = new Socket(LOOPBACK, server.address().getPort());
+        String request = line + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer secret\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body;
+        socket.getOutputStream().write(request.getBytes(UTF_8));
+        return socket;
+    }
+
+    private static String rest(Socket socket) throws IOException {
+        return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+
+    @Test
+    void closingEndsWatchesAndLetsCallsFinish() throws Exception {
+        try (Server server = start(new InetSocketAddress(LOOPBACK, Ports.next()));
+                Socket caller = send(server, "POST /Bank/repeat_String", "{\"text\":\"a\"}");
+                Socket watcher = send(server, "GET /Bank/balances/watch", "")) {
+            CompletableFuture<byte[]> call = client.calls.take();
+            Patience.eventually().until(() -> !client.watches.isEmpty());
+            byte[] answer = client.rightAnswer();
+            Thread closing = new Thread(server::close);
+            closing.start();
+
+            assertThat(rest(watcher)).contains("event: start");
+            call.complete(answer);
+            assertThat(rest(caller)).startsWith("HTTP/1.1 200").contains("connection: close");
+            closing.join();
+        }
+    }
+
+    @Test
+    void anAddressOtherThanLoopbackNeedsTls() {
+        assertThatThrownBy(() -> start(new InetSocketAddress(Ports.next())).close())
+                .hasMessageContaining("--tls-cert");
+    }
+
+    @Test
+    void aPortInUseIsNamed() {
+        try (Server server = start(new InetSocketAddress(LOOPBACK, Ports.next()))) {
+            assertThatThrownBy(() -> start(server.address()).close()).hasMessageContaining("--http");
+        }
+    }
+
+    @Test
+    void theTokenIsMadeOnceAndStaysPrivate(@TempDir Path dir) throws IOException {
+        Path file = dir.resolve("token");
+        assertThat(Guard.token(file))
+                .hasSize(64)
+                .isEqualTo(Guard.token(file))
+                .isNotEqualTo(Guard.token(dir.resolve("other")));
+
+        Files.writeString(file, "short\n");
+        assertThatThrownBy(() -> Guard.token(file)).hasMessageContaining("Delete it");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThatThrownBy(() -> Guard.token(file)).hasMessageContaining("chmod 600");
+    }
+}

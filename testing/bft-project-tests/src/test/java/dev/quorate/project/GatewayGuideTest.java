@@ -1,0 +1,230 @@
+package dev.quorate.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Limits;
+import dev.quorate.gateway.api.Api;
+import dev.quorate.gateway.api.Routes;
+import dev.quorate.gateway.http.Capacity;
+import dev.quorate.gateway.http.Guard;
+import dev.quorate.gateway.http.Server;
+import dev.quorate.gateway.json.Json;
+import dev.quorate.junit.Ports;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.LocalClient;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.testing.Patience;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real gateways of the starter and the sample store, called as their guide says: by curl, and by a generated client. */
+@Tag("long")
+class GatewayGuideTest {
+    private static final String GUIDE = Sources.read(Sources.ROOT.resolve("docs/guides/gateway.md"));
+    private static final List<String> EXAMPLES = Sources.groups("(?s)```console\n(.*?)```", GUIDE);
+    private static final String KV = "dev.quorate.sample.kv.cli.Main";
+
+    private final List<Process> running = new ArrayList<>();
+    private final int port = Ports.next();
+
+    @TempDir
+    private Path dir;
+
+    sealed interface Means {}
+
+    record Card(int digits) implements Means {}
+
+    record Cash() implements Means {}
+
+    @SuppressWarnings("ArrayRecordComponent") // It is only passed on.
+    record Payment(long id, BigInteger huge, BigDecimal amount, byte[] bytes, Means means, Optional<String> note) {}
+
+    interface Echo {
+        /** Named as it would be without {@code -parameters}. */
+        Payment echo(Payment arg0);
+    }
+
+    static final class Echoing implements Echo {
+        @Override
+        public Payment echo(Payment payment) {
+            return payment;
+        }
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        for (Process process : running) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void curlCallsTheStarter() throws Exception {
+        Programs.assumeInstalled("curl");
+        Process gateway = startStarter();
+        follow(EXAMPLES.stream().filter(example -> !example.contains("/text/")).toList());
+        assertThat(dir.resolve("openapi.json")).content().contains("/Seats/book");
+        gateway.destroy();
+        assertThat(gateway.waitFor()).isEqualTo(143);
+    }
+
+    @Test
+    void aGeneratedClientCallsTheStarter() throws Exception {
+        Programs.assumeInstalled("curl");
+        Programs.assumeInstalled("npm");
+        startStarter();
+        String token = Sources.read(dir.resolve("data/gateway.token")).strip();
+        Routes routes =
+                new Routes(LocalClient.of(ObjectService.of(Echo.class, Echoing::new)), List.of(Api.of(Echo.class)));
+        InetSocketAddress address = new InetSocketAddress("127.0.0.1", Ports.next());
+        try (Server echo = new Server(
+                address, Optional.empty(), routes, new Guard(token, List.of()), Capacity.of(Limits.defaults()))) {
+            Files.copy(Path.of("src/test/resources/gateway/client.ts"), dir.resolve("client.ts"));
+            Files.writeString(dir.resolve("package.json"), "{\"type\": \"module\"}");
+            run(
+                    "npm install --ignore-scripts --no-audit --no-fund openapi-typescript@7.13.0 openapi-fetch@0.17.0 typescript@5.9.3");
+            String seatsUrl = "http://127.0.0.1:" + port;
+            String echoUrl = "http://127.0.0.1:" + echo.address().getPort();
+            generate("seats", seatsUrl, token);
+            generate("echo", echoUrl, token);
+            run("npx tsc --strict --skipLibCheck --target es2022 --module nodenext client.ts");
+
+            assertThat(run("node client.js " + seatsUrl + " " + echoUrl + " " + token)
+                            .lines())
+                    .containsExactly("true", "true", "key-conflict refused", "true", "cy", "cy", "unchanged", "400");
+        }
+    }
+
+    @Test
+    void curlCallsTheSampleStoreAlsoWithTls() throws Exception {
+        Programs.assumeInstalled("curl");
+        Programs.assumeInstalled("openssl");
+        String classes = System.getProperty("java.class.path");
+        try (TestCluster cluster = TestCluster.of(() -> KeyValueStore.onMap(1 << 20))
+                .replicas(1)
+                .folder(dir.resolve("data"))
+                .open()) {
+            startGateway(classes, KV, "--http", "" + port);
+            follow(EXAMPLES.stream()
+                    .filter(example -> example.contains("/text/"))
+                    .toList());
+
+            int secure = Ports.next();
+            run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=gateway.example -keyout key.pem -out chain.pem");
+            startGateway(
+                    classes,
+                    KV,
+                    "--http",
+                    "" + secure,
+                    "--tls-cert",
+                    "chain.pem",
+                    "--tls-key",
+                    "key.pem",
+                    "--name",
+                    "gateway.example");
+            String answer = run("curl -sS --noproxy '*' --cacert chain.pem --resolve gateway.example:" + secure
+                    + ":127.0.0.1" + " -H \"Authorization: Bearer $(cat data/gateway.token)\" https://gateway.example:"
+                    + secure + "/bytes/entries/proof");
+            Files.writeString(
+                    dir.resolve("proof"), Json.read(answer).get("proof").asText());
+            assertThat(Programs.run(java(
+                            classes,
+                            KV,
+                            "check-proof",
+                            cluster.folder().configFile().toString(),
+                            "proof")))
+                    .contains("color", "blue");
+        }
+    }
+
+    private void generate(String name, String url, String token) throws Exception {
+        run("curl -fsS --noproxy '*' -H 'Authorization: Bearer " + token + "' " + url
+                + "/openapi.json -o openapi.json");
+        run("npx openapi-typescript openapi.json -o " + name + ".ts");
+    }
+
+    private Process startStarter() throws Exception {
+        String jar = StarterJar.build(dir).toString();
+        Programs.run(java(jar, "com.example.seats.NewCluster", "data", "pbft", Ports.address()));
+        Path config = dir.resolve("data/cluster.yaml");
+        Files.writeString(
+                config,
+                Sources.read(config)
+                        .replace(
+                                "\nlimits:\n",
+                                "\nlimits:\n  clientTimeoutMillis: " + Patience.LIMIT.toMillis() + "\n"));
+        running.add(java(jar, "com.example.seats.Server", "data", "0", "127.0.0.1", "" + Ports.next())
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("replica.log").toFile())
+                .start());
+        return startGateway(jar, "com.example.seats.Operator", "--http", "" + port);
+    }
+
+    private Process startGateway(String classes, String main, String... options) throws IOException {
+        ProcessBuilder command = java(classes, main, "gateway", "data");
+        command.command().addAll(List.of(options));
+        Path log = Files.createTempFile(dir, "gateway", ".log");
+        Process gateway =
+                command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        running.add(gateway);
+        Patience.eventually()
+                .until(() -> !gateway.isAlive() || Sources.read(log).contains("The gateway listens"));
+        assertThat(log).content().contains("The gateway listens");
+        return gateway;
+    }
+
+    private ProcessBuilder java(String classes, String... arguments) {
+        ProcessBuilder command =
+                new ProcessBuilder(Programs.JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes);
+        command.command().addAll(List.of(arguments));
+        return command.directory(dir.toFile());
+    }
+
+    private ProcessBuilder shell(String script) {
+        return new ProcessBuilder("bash", "-c", script).directory(dir.toFile());
+    }
+
+    private String run(String script) throws Exception {
+        return Programs.run(shell(script));
+    }
+
+    /** Runs each command, and compares its first lines with those that the guide shows. An ellipsis stands for any text. */
+    private void follow(List<String> examples) throws Exception {
+        assertThat(examples).isNotEmpty();
+        String variables = "export no_proxy='*'\n";
+        for (String step : Sources.groups("(?ms)^\\$ (.*?)(?=^\\$ |\\z)", String.join("", examples))) {
+            List<String> lines = step.lines().toList();
+            String command = lines.get(0).replace(":8400", ":" + port);
+            if (!command.startsWith("curl")) {
+                variables += command + "\n";
+                continue;
+            }
+            Process curl = shell(variables + command)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            running.add(curl);
+            for (String shown : lines.subList(1, lines.size())) {
+                assertThat(curl.inputReader().readLine())
+                        .as(command)
+                        .matches(Pattern.quote(shown).replace("…", "\\E.+\\Q"));
+            }
+            if (!command.contains("/watch")) {
+                assertThat(curl.waitFor()).as(command).isZero();
+            }
+        }
+    }
+}

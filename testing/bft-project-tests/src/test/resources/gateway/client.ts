@@ -1,0 +1,36 @@
+// Calls two gateways through the types that openapi-typescript has made from their descriptions.
+// Arguments: the starter's URL, the URL of a service that returns its argument, and the token.
+import createClient from "openapi-fetch";
+import type { paths as Seats } from "./seats.js";
+import type { paths as Echo, components } from "./echo.js";
+
+declare const process: { argv: string[] };
+const [seatsUrl, echoUrl, token] = process.argv.slice(2);
+const headers = { Authorization: `Bearer ${token}` };
+
+const seats = createClient<Seats>({ baseUrl: seatsUrl, headers });
+const params = { header: { "Idempotency-Key": "order-18" } };
+for (const name of ["cy", "cy", "di"]) {
+  const { data, error } = await seats.POST("/Seats/book", { params, body: { seat: "20F", name } });
+  console.log(error ? `${error.title} ${error.outcome}` : data);
+}
+console.log((await seats.GET("/outcome", { params })).data?.result);
+console.log((await seats.POST("/Seats/booked")).data?.["20F"]);
+const proof = await seats.GET("/Seats/names/proof", { params: { query: { key: "20F" } } });
+console.log(proof.data?.entries[0].value);
+
+const payment: components["schemas"]["Payment"] = {
+  id: (2n ** 63n - 1n).toString(),
+  huge: (-(2n ** 100n)).toString(),
+  amount: "1234567890123456789.10",
+  bytes: btoa("\x00\xff\xfe"),
+  means: { Card: { digits: 4 } },
+  note: null,
+};
+const echo = createClient<Echo>({ baseUrl: echoUrl, headers });
+const { data } = await echo.POST("/Echo/echo", { body: { arg0: payment } });
+console.log(JSON.stringify(data) === JSON.stringify(payment) ? "unchanged" : data);
+
+// @ts-expect-error A long is a string, so that no caller can round it.
+const rounded: components["schemas"]["Payment"] = { ...payment, id: 1 };
+console.log((await echo.POST("/Echo/echo", { body: { arg0: rounded } })).error?.status);
