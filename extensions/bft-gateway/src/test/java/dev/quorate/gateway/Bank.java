@@ -50,7 +50,7 @@ public interface Bank {
 
     default void repeat(String text) {}
 
-    /** @param lies counts the transfers that it books and reports wrongly; null for a correct replica */
+    /** A correct replica if {@code lies} is null. Otherwise it books and reports each transfer wrongly, and counts them there. */
     static ObjectService service(AtomicInteger lies) {
         return ObjectService.of(Bank.class, () -> new Books(lies));
     }

@@ -18,6 +18,7 @@ import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ class GatewayGuideTest {
         String token = Sources.read(dir.resolve("data/gateway.token")).strip();
         Routes routes =
                 new Routes(LocalClient.of(ObjectService.of(Echo.class, Echoing::new)), List.of(Api.of(Echo.class)));
-        InetSocketAddress address = new InetSocketAddress("127.0.0.1", Ports.next());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.next());
         try (Server echo = new Server(
                 address, Optional.empty(), routes, new Guard(token, List.of()), Capacity.of(Limits.defaults()))) {
             Files.copy(Path.of("src/test/resources/gateway/client.ts"), dir.resolve("client.ts"));

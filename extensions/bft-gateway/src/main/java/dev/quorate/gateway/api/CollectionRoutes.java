@@ -39,7 +39,9 @@ final class CollectionRoutes<K, V> {
         this.client = client;
         this.collection = collection;
         this.key = mappings.of(keyType);
-        this.prefix = keyType instanceof Class<?> type && type.isRecord() ? mappings.prefix(type) : key;
+        this.prefix = collection.hasPrefixes() && keyType instanceof Class<?> type && type.isRecord()
+                ? mappings.prefix(type)
+                : key;
         this.changes = mappings.of(Mappings.generic(
                 List.class, Mappings.generic(Watch.Change.class, boxed(keyType), boxed(collection.valueType()))));
         this.proof =

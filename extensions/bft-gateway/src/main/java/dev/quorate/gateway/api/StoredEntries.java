@@ -4,11 +4,14 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.objects.Entries;
+import dev.quorate.objects.EntryProof;
+import dev.quorate.objects.Prefix;
 import dev.quorate.objects.ProvenValues;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.Watch;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -27,18 +30,24 @@ record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
 
     @Override
     public boolean hasPrefixes() {
-        return keyType() == String.class;
+        return keyType() == String.class
+                || (keyType() instanceof Class<?> type && type.isRecord() && type.getRecordComponents().length > 1);
     }
 
     @Override
     public CompletableFuture<SequenceNumber> now(BftClient client, Keys<K> keys) {
-        return entries.watchAsync(client, span(keys)).thenApply(Watch::position);
+        return components(keys)
+                .map(first -> entries.watchAsync(client, first))
+                .orElseGet(() -> entries.watchAsync(client, span(keys)))
+                .thenApply(Watch::position);
     }
 
     @Override
     public Supplier<CompletableFuture<Told<K, V>>> watch(
             BftClient client, Keys<K> keys, SequenceNumber after, Duration wait) {
-        Watch<K, V> watch = entries.watch(client, span(keys), after);
+        Watch<K, V> watch = components(keys)
+                .map(first -> entries.watch(client, first, after))
+                .orElseGet(() -> entries.watch(client, span(keys), after));
         return () -> {
             CompletableFuture<Watch.Changes<K, V>> next = watch.nextAsync(wait);
             return Watchable.cancelling(next, next.thenApply(changes -> new Told<>(watch.position(), changes)));
@@ -48,7 +57,10 @@ record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
     @Override
     public CompletableFuture<Proof<K, V>> prove(BftClient client, Keys<K> keys) {
         Span<K> span = span(keys);
-        return entries.prove(client, span).thenApply(proof -> {
+        Optional<Prefix<K>> prefix = components(keys);
+        CompletableFuture<EntryProof> asked =
+                prefix.map(first -> entries.prove(client, first, span)).orElseGet(() -> entries.prove(client, span));
+        return asked.thenApply(proof -> {
             try {
                 ProvenValues<K, V> proven = entries.check(proof, client.cluster());
                 return new Proof<>(
@@ -56,7 +68,7 @@ record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
                         proven.entries().stream()
                                 .map(entry -> new Entry<>(entry.getKey(), entry.getValue()))
                                 .toList(),
-                        proven.covers(span),
+                        prefix.map(first -> proven.covers(first, span)).orElseGet(() -> proven.covers(span)),
                         proof.toText());
             } catch (InvalidProofException e) {
                 throw new CompletionException(e);
@@ -64,12 +76,19 @@ record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
         });
     }
 
+    /** The prefix of a record. That of a text is a span. */
+    @SuppressWarnings("unchecked") // The prefix was read for the type of the keys.
+    private Optional<Prefix<K>> components(Keys<K> keys) {
+        return keys.prefix().filter(Object[].class::isInstance).map(first ->
+                (Prefix<K>) Prefix.of(((Class<?>) keyType()).asSubclass(Record.class), (Object[]) first));
+    }
+
     @SuppressWarnings("unchecked") // The prefix was read for the type of the keys.
     private Span<K> span(Keys<K> keys) {
         if (keys.key().isPresent()) {
             return Span.key(keys.key().get());
-        } else if (keys.prefix().isPresent()) {
-            return (Span<K>) Span.startingWith((String) keys.prefix().get());
+        } else if (keys.prefix().orElse(null) instanceof String text) {
+            return (Span<K>) Span.startingWith(text);
         }
         Span<K> start = keys.from()
                 .map(Span::from)

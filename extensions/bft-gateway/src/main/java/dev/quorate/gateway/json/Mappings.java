@@ -85,11 +85,12 @@ public final class Mappings {
         return Composites.object(mappings);
     }
 
-    /** The first components of a record. In Java, they are an array. */
+    /** The first components of a record, without its last one. In Java, they are an array. */
     public Mapping prefix(Type record) {
-        return Composites.firstOf(components(TYPES.constructType(record)).values().stream()
+        List<Mapping> all = components(TYPES.constructType(record)).values().stream()
                 .map(this::of)
-                .toList());
+                .toList();
+        return Composites.firstOf(all.subList(0, all.size() - 1));
     }
 
     /** One of these exceptions, with its accessible fields. It is only written. */

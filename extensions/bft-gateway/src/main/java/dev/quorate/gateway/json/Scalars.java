@@ -19,7 +19,6 @@ import java.time.Period;
 import java.time.YearMonth;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
-import java.util.Currency;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,14 +77,13 @@ final class Scalars {
                 "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$",
                 UUID::fromString,
                 String::valueOf);
-        text(Currency.class, "a currency's code, such as \"EUR\"", Currency::getInstance, Currency::getCurrencyCode);
 
-        text(Instant.class, "a time such as \"2030-01-31T12:00:00Z\"", Instant::parse, String::valueOf)
+        text(Instant.class, "a time such as \"2030-01-31T12:00:00Z\"", spaced(Instant::parse), String::valueOf)
                 .put("format", "date-time");
         text(
                         OffsetDateTime.class,
                         "a time such as \"2030-01-31T12:00:00+01:00\"",
-                        OffsetDateTime::parse,
+                        spaced(OffsetDateTime::parse),
                         DateTimeFormatter.ISO_OFFSET_DATE_TIME::format)
                 .put("format", "date-time");
         text(LocalDate.class, "a date such as \"2030-01-31\"", LocalDate::parse, String::valueOf)
@@ -98,7 +96,7 @@ final class Scalars {
         text(
                 LocalDateTime.class,
                 "a time such as \"2030-01-31T12:00:00\"",
-                LocalDateTime::parse,
+                spaced(LocalDateTime::parse),
                 DateTimeFormatter.ISO_LOCAL_DATE_TIME::format);
         // Unlike toString, the formatter writes the sign that parse needs after the year 9999.
         text(
@@ -140,6 +138,11 @@ final class Scalars {
                 (value, out) -> out.writeString(((Enum<?>) value).name()));
     }
 
+    /** RFC 3339 allows a space between date and time, and Python and SQL write one. */
+    private static <T> Function<String, T> spaced(Function<String, T> parse) {
+        return text -> parse.apply(text.replace(' ', 'T'));
+    }
+
     private static boolean truth(JsonNode json) {
         require(json.isBoolean(), "true or false");
         return json.booleanValue();
@@ -156,13 +159,15 @@ final class Scalars {
     }
 
     private static <T> void integer(Class<T> type, int min, int max, IntFunction<T> narrow) {
-        String expected = "an integer from " + min + " to " + max + ", without quotes or a point";
+        String expected = "an integer from " + min + " to " + max + ", without quotes";
         ALL.put(
                 type,
                 new Mapping(
                         Json.schema("integer").put("minimum", min).put("maximum", max),
                         json -> {
-                            require(json.isInt() && json.intValue() >= min && json.intValue() <= max, expected);
+                            // JSON Schema counts 12.0 as an integer.
+                            boolean isInt = json.canConvertToExactIntegral() && json.canConvertToInt();
+                            require(isInt && json.intValue() >= min && json.intValue() <= max, expected);
                             return narrow.apply(json.intValue());
                         },
                         (value, out) -> out.writeNumber(((Number) value).intValue())));

@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limit;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.gateway.Bank;
 import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.json.Json;
+import dev.quorate.objects.LocalClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +76,14 @@ class RoutesTest {
                 .isEqualTo("{'method':'Bank.transfer','time':'2030-01-01T00:00:00Z','result':'0'}");
         assertThat(text(call("transfer", OVERDRAW, "k"))).contains("key-conflict", "422");
         assertThat(text(call("transfer", PAY))).isEqualTo("'1'");
+    }
+
+    @Test
+    void aKeyWithoutRoomForItsOutcomeMayBeRepeatedLater() {
+        CallRules full = new CallRules(
+                CallRules.newest().level(), CallRules.newest().limits().with(Limit.KEYED_CALL_MIB, 0));
+        routes = new Routes(LocalClient.of(Bank.service(null), full), List.of(Api.of(Bank.class)));
+        assertThat(text(call("transfer", PAY, "k"))).contains("429", "keyedCallMib");
     }
 
     @Test
@@ -155,6 +166,10 @@ class RoutesTest {
         assertThat(selected("balances", Map.of("after", List.of("bank")))).containsExactly("'bob'");
         assertThat(selected("turnover", Map.of("key", List.of("{\"from\":\"bank\",\"to\":\"bob\"}"))))
                 .containsExactly("{'from':'bank','to':'bob'}");
+        call("transfer", "{'transfer':{'from':'ann','to':'cy','cents':'1'}}").join();
+        assertThat(selected("turnover", Map.of("prefix", List.of("[\"ann\"]"))))
+                .containsExactly("{'from':'ann','to':'cy'}");
+        assertThat(text(watch("bookings", Map.of("prefix", List.of("1"))))).contains("400", "Remove 'prefix'");
         assertThat(text(watch("balances", Map.of("kye", List.of("a"))))).contains("400", "Remove 'kye'");
         assertThat(text(watch("balances", Map.of("key", List.of("a"), "to", List.of("b")))))
                 .contains("400", "alone");

@@ -20,7 +20,6 @@ import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.YearMonth;
 import java.util.ArrayDeque;
-import java.util.Currency;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@SuppressWarnings("SameNameButDifferent") // One test is about that.
 class MappingsTest {
     enum Color {
         RED,
@@ -69,7 +69,7 @@ class MappingsTest {
             BigInteger big,
             BigDecimal decimal,
             UUID id,
-            Currency currency,
+
             Instant instant,
             OffsetDateTime offset,
             LocalDate date,
@@ -130,7 +130,6 @@ class MappingsTest {
         decimal  | "0.000000010"
         decimal  | "1E+999999999"
         id       | "123e4567-e89b-12d3-a456-426614174000"
-        currency | "EUR"
         instant  | "2030-01-31T12:00:00.000000001Z"
         offset   | "2030-01-31T12:00:00+01:00"
         date     | "2030-01-31"
@@ -157,6 +156,12 @@ class MappingsTest {
         """)
     void aValueComesBackUnchanged(String name, String json) throws Exception {
         assertThat(again(name, json)).isEqualTo(json);
+    }
+
+    @Test
+    void otherCommonSpellingsMeanTheSame() throws Exception {
+        assertThat(again("integer", "1200.0")).isEqualTo("1200");
+        assertThat(again("instant", "\"2030-01-31 13:00:00+01:00\"")).isEqualTo("\"2030-01-31T12:00:00Z\"");
     }
 
     @Test
