@@ -14,6 +14,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.map.ServiceMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
 import java.io.ByteArrayInputStream;
@@ -98,6 +99,8 @@ public class ServiceOnMap extends MapService {
         if (Arrays.equals(result, FAILED)) {
             throw new OperationRefusedException(result);
         }
+        // The library asks this only of a call that writes, and no result may depend on the ballast.
+        ServiceMap.requireFit(result, operation.rules());
         return result;
     }
 
