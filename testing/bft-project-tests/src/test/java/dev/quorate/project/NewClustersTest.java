@@ -69,7 +69,7 @@ class NewClustersTest {
         assertThat(synced).anyMatch(file -> file.contains("cluster.yaml"));
     }
 
-    /** Others must use {@code DurableWrite}. These write a file that the user has named, or are for tests. */
+    /** Others must use {@code DurableWrite}. These write a temporary file, or one that the user has named, or are for tests. */
     @Test
     void nothingElseWritesAFolderFileByHand() {
         Pattern write = Pattern.compile("\\bFiles\\.(write|writeString|newBufferedWriter|newOutputStream)\\(");
@@ -79,10 +79,13 @@ class NewClustersTest {
                         .map(source ->
                                 source.name().substring(source.packageName().length() + 1)))
                 .containsExactlyInAnyOrder(
+                        "BackupOutput",
                         "BenchCommand",
                         "ChangeFile",
                         "HtmlTrace",
+                        "Pipes",
                         "ProofOptions",
+                        "RestoreCommand",
                         "SignCommand",
                         "StateContract",
                         "Swtpm");

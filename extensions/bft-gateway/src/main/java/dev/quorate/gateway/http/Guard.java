@@ -2,6 +2,7 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.ConfigException;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.gateway.api.Problem;
@@ -45,11 +46,8 @@ public final class Guard {
             byte[] random = new byte[TOKEN_BYTES];
             new SecureRandom().nextBytes(random);
             // Of two gateways that start at once, only one can create it.
-            Files.writeString(
-                    Files.createFile(file, PrivateFiles.ownerOnly(file, "rw-------")),
-                    HexFormat.of().formatHex(random) + "\n");
-            PrivateFiles.giveToFolderOwner(file);
-            PrivateFiles.sync(file);
+            DurableWrite.FOLDER_SECRET.create(
+                    file, (HexFormat.of().formatHex(random) + "\n").getBytes(StandardCharsets.US_ASCII));
         }
         if (KeyFiles.isExposed(file)) {
             throw new ConfigException(file + " is readable by other users. Run: chmod 600 " + file);
