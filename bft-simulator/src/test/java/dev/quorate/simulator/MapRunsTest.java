@@ -113,6 +113,7 @@ final class MapRunsTest {
     }
 
     @Test
+    @Tag("long")
     void aUsersMapServiceInMemoryRejoinsAfterEachStop() {
         long seed = seed(
                 tallies(),
@@ -156,6 +157,7 @@ final class MapRunsTest {
     }
 
     @Test
+    @Tag("long")
     void proofsAreComparedWithTheServiceAndWithEarlierCalls() {
         Simulation simulation = Simulation.ofRegisters().onMap();
         long seed = seed(

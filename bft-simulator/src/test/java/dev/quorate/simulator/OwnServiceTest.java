@@ -88,6 +88,7 @@ final class OwnServiceTest {
 
     @Test
     @SuppressWarnings("ComparableType") // Guests are told apart by identity on purpose.
+    @Tag("long")
     void aDeterministicServiceKeepsEveryInvariant() {
         Simulation simulation = Simulation.of(() -> new TicketOffice(TreeSet::new), OwnServiceTest::operation);
 

@@ -68,7 +68,7 @@ final class UpgradeRunsTest {
 
     @ParameterizedTest
     @CsvSource({"PBFT, 31", "MINBFT, 22", "MINBFT, 13"})
-    @FirstCasesInGate
+    @Tag("long")
     void theServiceMigratesUnderFaults(Protocol protocol, long seed) {
         Set<Integer> versions = new TreeSet<>();
 

@@ -37,6 +37,7 @@ class AwayDuringChangeTest {
     /** Then it has another id, by which the others know it. */
     @Test
     @Tag("long")
+    @Tag("long")
     void aReplicaComesBackThoughAnotherOneHasLeft() throws Exception {
         open(5);
         comesBack(4, false, change -> change.removeReplica(new ReplicaId(0)));

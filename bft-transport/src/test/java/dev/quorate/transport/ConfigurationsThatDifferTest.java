@@ -191,6 +191,7 @@ class ConfigurationsThatDifferTest {
     }
 
     @Test
+    @Tag("long")
     void clientsFromBeforeLevelsAreServedAtLevel1AndTheirReplicasNever() throws IOException {
         try (TestCluster cluster =
                 TestCluster.of(Counter::new).versions(Versions.FIRST).open()) {

@@ -69,6 +69,7 @@ class EndToEndTest {
     }
 
     @Test
+    @Tag("long")
     void oneBackupLessDoesNotStopTheOthersAndItCatchesUpWhenItReturns() throws Exception {
         cluster = counters().open();
         try (BftClient client = cluster.connect(0)) {

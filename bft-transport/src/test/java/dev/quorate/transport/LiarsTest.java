@@ -12,11 +12,11 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -72,7 +72,7 @@ class LiarsTest {
     @EnumSource
     @DisplayName(
             "G2 a replica with a wrong state or wrong results is named by the others, and by the status that clients get")
-    @FirstCasesInGate
+    @Tag("long")
     void g2AWrongStateIsNamedByTheOthers(Lie lie) {
         cluster.start(LIAR, new Liar(lie));
         cluster.startAll();

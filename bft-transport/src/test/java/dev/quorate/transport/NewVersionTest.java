@@ -6,7 +6,6 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.Protocol;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
-import dev.quorate.testing.FirstCasesInGate;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +41,7 @@ class NewVersionTest {
     /** Unlike {@link TestCluster#stopAll}, this does not try again. */
     @ParameterizedTest
     @EnumSource
-    @FirstCasesInGate
+    @Tag("long")
     void afterAnOrderlyStopNothingIsReplayed(Protocol protocol) {
         try (TestCluster cluster = withDeposits(protocol)) {
             for (int number = 0; number < cluster.config().n(); number++) {

@@ -16,6 +16,7 @@ import dev.quorate.testing.FirstCasesInGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ class ReplicaRestartTest {
     }
 
     @Test
+    @Tag("long")
     void d4AReplicaWhoseStoreFailsStopsAndGoesOnOnceItIsMended() throws IOException {
         AtomicBoolean broken = new AtomicBoolean();
         StoreProvider breakable = FailingStore.around(store(3), group -> broken.get());

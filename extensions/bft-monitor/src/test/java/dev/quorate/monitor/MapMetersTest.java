@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -62,6 +63,7 @@ class MapMetersTest {
     }
 
     @Test
+    @Tag("long")
     void mapsSurviveARestartOfAllAndADeletedOneIsFetched() throws Exception {
 
         start();

@@ -9,6 +9,7 @@ import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.evolution.SinceVersion;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the example of docs/guides/upgrading.md. */
@@ -94,6 +95,7 @@ class UpgradingGuideTest {
 
     /** Two replicas of each kind: without equal refusals and states, there would be no checkpoint, and so no change. */
     @Test
+    @Tag("long")
     void oldAndNewCodeAgreeWhileTheOldVersionIsInForce() {
         try (TestCluster cluster =
                 TestCluster.of(UpgradingGuideTest::oldCode).manualStart().open()) {

@@ -15,7 +15,6 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
-import dev.quorate.testing.FirstCasesInGate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,7 +104,7 @@ class RestoreOwnServiceTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    @FirstCasesInGate
+    @Tag("long")
     void theTailIsExecutedWithItsValuesAndItsMigration(Protocol protocol) throws Exception {
         String acknowledged = "";
         try (TestCluster old =

@@ -7,6 +7,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class UpgradeCommandTest {
@@ -25,6 +26,7 @@ class UpgradeCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aVersionIsRaisedOnceAllCanRunIt() {
         try (TestCluster cluster =
                 TestCluster.of(Nothing::new).versions(Versions.FIRST).clients(1).open()) {

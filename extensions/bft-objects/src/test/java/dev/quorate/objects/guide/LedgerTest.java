@@ -39,6 +39,7 @@ class LedgerTest {
     }
 
     @Test
+    @Tag("long")
     void survivesCallsOfOnesOwn() {
         ObjectSimulation.of(Accounts.class, () -> ObjectService.of(Accounts.class, Ledger::new), (accounts, random) -> {
                     try {

@@ -17,6 +17,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.disk.PowerFailure;
 import dev.quorate.simulator.disk.SimulatedDisk;
+import dev.quorate.testing.FirstCasesInGate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class CrashEverywhereTest {
 
     @ParameterizedTest
     @CsvSource({"SYNC,true,3", "SYNC,false,1", "ASYNC,true,1", "ASYNC,false,1"})
+    @FirstCasesInGate
     void c3WhateverWasReportedDoneIsThereAfterACrash(Durability durability, boolean losingPower, int seeds)
             throws Exception {
         for (int seed = 0; seed < seeds; seed++) {
