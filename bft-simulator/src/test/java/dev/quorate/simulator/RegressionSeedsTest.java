@@ -174,6 +174,15 @@ final class RegressionSeedsTest {
         requireSituation("backup outlasts its epoch");
     }
 
+    /** The primary's own proposal made a checkpoint stable, after the step that discards what lies below. */
+    @Test
+    @Tag("long")
+    void aPrimaryDiscardsWhatItsOwnStartsLeaveBehind() {
+        run(Simulation.ofRegisters().protocol(MINBFT).manyChanges(), 810);
+
+        requireSituation("primary orders a STARTS");
+    }
+
     /** Both other replicas are replaced while it is cut off. */
     @Test
     void aReplicaThatKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {

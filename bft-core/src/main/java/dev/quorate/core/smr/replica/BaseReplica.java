@@ -136,6 +136,23 @@ public abstract class BaseReplica implements ReplicaProtocol {
         }
         SequenceNumber stableBefore = parts.window.low();
         dispatch(event);
+        do {
+            settle(stableBefore);
+            stableBefore = parts.window.low();
+            proposer().proposeIfIdle(); // In MinBFT, a proposal of starts may move the window.
+        } while (parts.window.low().isAfter(stableBefore));
+        parts.orderlyStop.reportIfReady();
+        if (mayLeaveEpoch()) {
+            departure.leaveIfDue();
+        }
+        if (!departure.isDone()) {
+            endStep();
+        }
+        return parts.effects.take();
+    }
+
+    /** Does what follows from all that the replica knows now. */
+    private void settle(SequenceNumber stableBefore) {
         proceed();
         parts.queries.update();
         if (parts.window.low().isAfter(stableBefore)) {
@@ -148,15 +165,6 @@ public abstract class BaseReplica implements ReplicaProtocol {
             parts.replayCheck.onDiverged();
         }
         parts.filling.beginIfWanted();
-        proposer().proposeIfIdle();
-        parts.orderlyStop.reportIfReady();
-        if (mayLeaveEpoch()) {
-            departure.leaveIfDue();
-        }
-        if (!departure.isDone()) {
-            endStep();
-        }
-        return parts.effects.take();
     }
 
     /** A checkpoint has become stable, by whichever message: stores its proof, and discards what lies below. */
