@@ -85,6 +85,7 @@ class NewClustersTest {
                         "HtmlTrace",
                         "Pipes",
                         "ProofOptions",
+                        "RejoinContract",
                         "RestoreCommand",
                         "SignCommand",
                         "StateContract",
