@@ -169,7 +169,7 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void anEpochMayEndWhileAFinishedBackupWaitsForItsConfirmations() {
-        run(Simulation.ofRegisters().protocol(PBFT).manyChanges(), 482);
+        run(Simulation.ofRegisters().protocol(PBFT).manyChanges(), 187);
 
         requireSituation("backup outlasts its epoch");
     }

@@ -135,8 +135,7 @@ public sealed interface Event {
     record ClockRead(long wallClockMillis) implements Event {}
 
     /**
-     * Everything that had happened so far has been handled. A driver reports this whenever its queue is empty: waiting
-     * requests are then proposed as one batch, so that load forms the batches.
+     * A round ends. Only now does the primary propose: all requests of the round form one batch, so load decides its size.
      *
      * @param wallClockMillis the machine's clock, in milliseconds since 1970
      */

@@ -135,7 +135,7 @@ final class Cluster {
     /** Delivers until nothing is under way. */
     void run() {
         int delivered = 0;
-        while (!network.isEmpty()) {
+        do {
             while (!network.isEmpty()) {
                 if (++delivered > MAX_DELIVERIES) {
                     throw new IllegalStateException("the messages never come to an end: " + this);
@@ -146,7 +146,7 @@ final class Cluster {
                 }
             }
             drain();
-        }
+        } while (!network.isEmpty());
     }
 
     /** From now on messages of different senders overtake each other. */
@@ -165,7 +165,8 @@ final class Cluster {
         return first;
     }
 
-    private void drain() {
+    /** Every replica ends its round. */
+    void drain() {
         machines.values().forEach(machine -> machine.handle(new Event.Drained(clock)));
     }
 
@@ -226,14 +227,23 @@ final class Cluster {
 
     /** Messages that arrive at once, each from its sender; refused ones are the test's fault. */
     void tell(int to, List<? extends Verified<? extends Message>> messages) {
-        for (Verified<? extends Message> message : messages) {
-            Validation validation =
-                    machines.get(to).receive(message.frame(), message.envelope().sender());
-            if (validation instanceof Validation.Rejected) {
-                throw new AssertionError(message + ": " + validation);
-            }
-        }
+        messages.forEach(message -> hand(to, message));
         run();
+    }
+
+    /** The same, but a primary proposes the first before it gets the second. */
+    void tellInTwoRounds(int to, Verified<? extends Message> first, Verified<? extends Message> second) {
+        hand(to, first);
+        drain();
+        tell(to, List.of(second));
+    }
+
+    private void hand(int to, Verified<? extends Message> message) {
+        Validation validation =
+                machines.get(to).receive(message.frame(), message.envelope().sender());
+        if (validation instanceof Validation.Rejected) {
+            throw new AssertionError(message + ": " + validation);
+        }
     }
 
     // --- what must always be so

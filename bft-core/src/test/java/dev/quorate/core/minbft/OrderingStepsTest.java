@@ -146,9 +146,7 @@ final class OrderingStepsTest extends Solo {
         on(request(1));
 
         restart(last(MinPrepare.class));
-        on(request(1));
-
-        assertThat(on(new Event.Drained(Cluster.START)).sent(MinPrepare.class))
+        assertThat(on(request(1)).sent(MinPrepare.class))
                 .extracting(MinPrepare::sequenceNumber)
                 .containsExactly(seq(2));
     }

@@ -35,6 +35,7 @@ abstract class Solo extends History {
     int self;
     TestUsigs.Counter usig;
     MinBftReplica replica;
+    private long clockMillis;
     boolean predicts;
 
     final void start(int id, int replicas) {
@@ -57,9 +58,14 @@ abstract class Solo extends History {
         return on(new Event.ClockRead(Cluster.START), memory, new Event.Started(Bytes.EMPTY));
     }
 
+    /** One round. */
     final Step on(Event... events) {
         List<Effect> effects = new ArrayList<>();
-        Arrays.stream(events).forEach(event -> effects.addAll(replica.handle(event)));
+        for (Event event : events) {
+            clockMillis = event instanceof Event.ClockRead clock ? clock.wallClockMillis() : clockMillis;
+            effects.addAll(replica.handle(event));
+        }
+        effects.addAll(replica.handle(new Event.Drained(clockMillis)));
         all.addAll(effects);
         return new Step(effects);
     }

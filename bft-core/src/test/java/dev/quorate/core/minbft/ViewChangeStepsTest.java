@@ -272,12 +272,12 @@ final class ViewChangeStepsTest extends Solo {
         start(1, 3);
         on(prepare(0, 2, batch(1)), cluster.keys.request(cluster.first, 1, Bytes.EMPTY), viewChange(0, 1));
         wish(1, 2);
-        on(seal(new MinAccept(
-                id(0), new View(1), last(MinAccept.class).message().beginning())));
+        Verified<MinAccept> accept = seal(new MinAccept(
+                id(0), new View(1), last(MinAccept.class).message().beginning()));
 
-        assertThat(on(new Event.Drained(Cluster.START)).sent(MinPrepare.class))
+        assertThat(on(accept).sent(MinPrepare.class))
                 .extracting(MinPrepare::sequenceNumber)
-                .containsExactly(seq(3));
+                .containsExactly(seq(1), seq(2), seq(3));
     }
 
     @Test
@@ -300,7 +300,7 @@ final class ViewChangeStepsTest extends Solo {
 
         List<MinPrepare> proposed = new ArrayList<>(on(begun(third, 0, 2)).sent(MinPrepare.class));
         for (int i = 0; i < 6; i++) {
-            proposed.addAll(on(new Event.Drained(Cluster.START)).sent(MinPrepare.class));
+            proposed.addAll(ticks(1).sent(MinPrepare.class));
         }
 
         assertThat(proposed)
@@ -350,9 +350,7 @@ final class ViewChangeStepsTest extends Solo {
         on(request);
 
         restart(last(MinPrepare.class), left, begin);
-        on(request);
-
-        assertThat(on(new Event.Drained(Cluster.START)).sent(MinPrepare.class))
+        assertThat(on(request).sent(MinPrepare.class))
                 .extracting(MinPrepare::sequenceNumber)
                 .containsExactly(seq(2));
     }

@@ -126,6 +126,7 @@ final class ViewChangeTest extends History {
         assertThat(proposed(1)).isEmpty();
 
         self().release();
+        cluster.drain();
         assertThat(proposed(1)).hasSize(1);
     }
 

@@ -271,6 +271,7 @@ final class CheckpointOnDemandTest {
         write("a");
 
         cluster.requestCheckpoint(0, all);
+        cluster.drain();
         cluster.request(1, "b", all);
         cluster.run();
 

@@ -83,6 +83,7 @@ class CheckpointRequestTest extends FourReplicas {
                 TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults().with(Limit.VIEW_TIMEOUT, 100)));
         for (int round = 0; round < 5; round++) {
             idle.request(0, "write", 0, 1, 2, 3);
+            idle.drain();
             ask(idle, 0, 1, 2, 3);
         }
         idle.tick(2);

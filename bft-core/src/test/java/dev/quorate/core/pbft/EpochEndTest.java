@@ -97,7 +97,7 @@ class EpochEndTest {
         assertThat(fill).hasSize(Limit.PIPELINE_DEPTH.defaultValue());
 
         Verified<Request> late = primary.request(2, 1, "late");
-        commitAtPrimary(primary.on(late), 3, fill.get(0)).whatever();
+        commitAtPrimary(primary.gathering().on(late), 3, fill.get(0)).whatever();
 
         assertThat(proposals(primary.drained())).flatMap(Batch::requests).containsExactly(late.message());
     }

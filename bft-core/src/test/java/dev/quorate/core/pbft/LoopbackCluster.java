@@ -308,6 +308,13 @@ public final class LoopbackCluster {
         replicas.get(to).deliver(from, message);
     }
 
+    /** Every replica ends its round, so the primary proposes what waits. Nothing is delivered. */
+    public void drain() {
+        for (int i = 0; i < replicas.size(); i++) {
+            replicas.get(i).handle(new Event.Drained(clocks[i]));
+        }
+    }
+
     /** Whether a replica would accept a message from its sender. Nothing is delivered. */
     public boolean accepts(int replica, Verified<? extends ReplicaMessage> message) {
         return replicas.get(replica)
@@ -327,9 +334,7 @@ public final class LoopbackCluster {
             }
             InFlight next = network.poll();
             if (next == null) {
-                for (int i = 0; i < replicas.size(); i++) {
-                    replicas.get(i).handle(new Event.Drained(clocks[i]));
-                }
+                drain();
                 if (network.isEmpty()) {
                     return;
                 }

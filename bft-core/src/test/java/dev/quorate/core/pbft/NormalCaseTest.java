@@ -96,16 +96,15 @@ class NormalCaseTest {
     }
 
     @Test
-    void whatArrivesWhileAProposalIsOpenIsProposedTogether() {
-        Steps primary = primary();
+    void whatArrivesInOneRoundIsProposedTogether() {
+        Steps primary = primary().gathering();
         Verified<Request> b = primary.request(1, 1, "b");
         Verified<Request> c = primary.request(2, 1, "c");
-        primary.on(primary.request(0, 1, "a")).whatever();
         primary.on(b).nothingElse();
         primary.on(c).nothingElse();
         primary.drained()
-                .persists(prePrepare(0, 2, batch(b, c)))
-                .broadcasts(prePrepare(0, 2, batch(b, c)))
+                .persists(prePrepare(0, 1, batch(b, c)))
+                .broadcasts(prePrepare(0, 1, batch(b, c)))
                 .nothingElse();
     }
 

@@ -73,12 +73,14 @@ class OrderlyStopTest extends FourReplicas {
         LoopbackCluster busy = new LoopbackCluster(TestCluster.pbft(4));
         for (long second = 0; second < 4; second++) { // Each takes longer than the first, which lowers the depth to 1.
             busy.request(0, "slow", 0, 1, 2, 3);
+            busy.drain();
             busy.clock(0, 1000 * second);
             busy.run();
         }
         busy.lose((from, to, message) ->
                 message instanceof Commit commit && commit.sequenceNumber().value() == 12);
         busy.deliver(0, busy.sealer(3, 0).seal(new ReqCheckpoint(new ReplicaId(3), new SequenceNumber(5))));
+        busy.drain();
         assertThat(busy.status(0).ordered().value()).isEqualTo(12);
 
         busy.request(0, "waiting", 0, 1, 2, 3);

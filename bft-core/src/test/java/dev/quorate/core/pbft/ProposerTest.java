@@ -61,13 +61,14 @@ class ProposerTest {
 
     @Test
     void noMoreProposalsAreOpenThanThePipelineAllows() {
+        primary.gathering();
         IntStream.range(0, 4)
                 .forEach(client -> primary.on(primary.request(client, 1, "a")).whatever());
 
-        assertThat(proposed(primary.drained())).containsExactly(2L);
+        assertThat(proposed(primary.drained())).containsExactly(1L, 2L);
         assertThat(primary.status().pendingRequests()).isEqualTo(4);
-        primary.commits(1, batch(primary.request(0, 1, "a"))).whatever();
-        assertThat(proposed(primary.drained())).containsExactly(3L);
+        assertThat(proposed(primary.commits(1, batch(primary.request(0, 1, "a")))))
+                .containsExactly(3L);
     }
 
     @Test
@@ -79,10 +80,11 @@ class ProposerTest {
             deep.commits(at, batchAt(at - 1, "", request)).whatever();
         }
 
+        deep.gathering();
         IntStream.range(1, 4)
                 .forEach(client -> deep.on(deep.request(client, 1, "a")).whatever());
 
-        assertThat(proposed(deep.on(new Event.Drained(5000)))).isEmpty();
+        assertThat(proposed(deep.drained())).containsExactly(3L);
     }
 
     @Test

@@ -136,8 +136,7 @@ class RecoveryTest {
         Steps primary = primary().recovers(prePrepare(0, 1, batch));
         Verified<Request> request = primary.request(1, 1, "c");
 
-        assertThat(primary.on(request).drained().sent(PrePrepare.class))
-                .containsExactly(prePrepare(0, 2, batch(request)));
+        assertThat(primary.on(request).sent(PrePrepare.class)).containsExactly(prePrepare(0, 2, batch(request)));
     }
 
     @Test

@@ -32,8 +32,7 @@ class SlowPredictionTest {
         Batch second = propose(0, 2, 2, NOW + 10);
         Batch third = propose(1, 1, 3, NOW + 10);
         Verified<Request> late = primary.request(2, 1, "late");
-        primary.on(late).nothingElse();
-        primary.on(new Event.Drained(NOW + 10)).predicts(0, 4, "late").nothingElse();
+        primary.on(late).predicts(0, 4, "late").nothingElse();
         order(2, second, NOW + 510); // Proposals take much longer now: one may be open, and the third is.
 
         primary.predicted(0, 4, "sunny");

@@ -64,6 +64,8 @@ final class Steps {
     private final ReplicaId self;
     private final PbftReplica replica;
     private Deque<Effect> effects = new ArrayDeque<>();
+    private long clockMillis;
+    private boolean gathers;
 
     private Steps(int id, TestCluster cluster, boolean predicts) {
         this.cluster = cluster;
@@ -106,6 +108,13 @@ final class Steps {
     Steps on(Event event) {
         nothingElse();
         effects = new ArrayDeque<>(replica.handle(event));
+        if (event instanceof Event.ClockRead clock) {
+            clockMillis = clock.wallClockMillis();
+        } else if (event instanceof Event.Drained drained) {
+            clockMillis = drained.wallClockMillis();
+        } else if (!gathers && !(event instanceof Event.Recovered)) {
+            effects.addAll(replica.handle(new Event.Drained(clockMillis)));
+        }
         effects.removeIf(effect -> effect instanceof Effect.Report report
                 && !(report.notice() instanceof Notice.Rejected)
                 && !(report.notice() instanceof Notice.Equivocation)
@@ -171,8 +180,15 @@ final class Steps {
                 .on(commit(backups.get(1), 0, at, batch));
     }
 
+    /** The next events belong to one round, until it is {@link #drained}. Otherwise each has a round of its own. */
+    Steps gathering() {
+        gathers = true;
+        return this;
+    }
+
     Steps drained() {
-        return on(new Event.Drained(0));
+        gathers = false;
+        return on(new Event.Drained(clockMillis));
     }
 
     /** The machine's clock shows this. */

@@ -191,9 +191,7 @@ class ViewChangeStepsTest {
     void aNewPrimaryProposesBehindWhatItsViewBeginsWith() {
         Verified<Request> request = next.request(1, 1, "b");
         next.after(prePrepare(0, 1, batch), viewChange(0, 1), viewChange(3, 1, prepared(0, 1, batch, 1, 3)));
-        next.on(request).nothingElse();
-
-        assertThat(next.drained().sent(PrePrepare.class)).containsExactly(prePrepare(1, 2, batch(request)));
+        assertThat(next.on(request).sent(PrePrepare.class)).containsExactly(prePrepare(1, 2, batch(request)));
     }
 
     // --- entering

@@ -136,11 +136,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
         }
         SequenceNumber stableBefore = parts.window.low();
         dispatch(event);
-        do {
-            settle(stableBefore);
-            stableBefore = parts.window.low();
-            proposer().proposeIfIdle(); // In MinBFT, a proposal of starts may move the window.
-        } while (parts.window.low().isAfter(stableBefore));
+        settle(stableBefore);
         parts.orderlyStop.reportIfReady();
         if (mayLeaveEpoch()) {
             departure.leaveIfDue();

@@ -18,9 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes batches of waiting requests, at the primary. Batches form by themselves: the first request goes out at once,
- * and while proposals are open the others gather until the driver has handed over all that arrived. No timer delays
- * anything.
+ * Makes batches of waiting requests, at the primary. Batches form by themselves: at the end of each round, it proposes the requests
+ * that have arrived. No timer delays anything.
  *
  * <p>If the service predicts, it is asked first, for one batch at a time.
  */
@@ -92,16 +91,9 @@ public final class Proposer {
         pipeline.startOver();
     }
 
-    /** Proposes if nothing is under way, so that a lone request never waits. */
-    public void proposeIfIdle() {
-        pipeline.onOrdered(parts.execution.scheduled(), parts.readings.wallClockMillis());
-        if (openProposals() == 0) {
-            proposeWaiting();
-        }
-    }
-
     /** Proposes whatever waits, as far as the pipeline and the window reach. */
     public void proposeWaiting() {
+        pipeline.onOrdered(parts.execution.scheduled(), parts.readings.wallClockMillis());
         if (asked == null && mayFill()) {
             ordering.ownBatch(lastProposed.next()).ifPresent(this::propose);
         }
