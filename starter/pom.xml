@@ -64,13 +64,12 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-operator</artifactId>
-      <exclusions>
-        <!-- Faster signatures, which need options for Java: see Quorate's guide to sizing. -->
-        <exclusion>
-          <groupId>dev.quorate</groupId>
-          <artifactId>bft-crypto-native</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <!-- Faster signatures on Linux on x86-64. Before Java 25 they need the options that the script cluster passes. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-crypto-native</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -39,6 +39,11 @@ public final class CorrettoAccelerator implements Ed25519Accelerator {
         if ("false".equalsIgnoreCase(System.getProperty("quorate.native"))) {
             return Optional.empty();
         }
+        Optional<String> obstacle = Ed25519Corretto.obstacle();
+        if (obstacle.isPresent()) {
+            LOG.info("Signatures use no native code, because its library does not run here: {}", obstacle.get());
+            return Optional.empty();
+        }
         // The library holds off the garbage collector while it works. An older Java then gives up an allocation after
         // two retries, with an OutOfMemoryError that a flood of large requests could provoke.
         if (javaVersion < 25 && javaOptions.stream().noneMatch(option -> option.startsWith(RETRIES))) {
