@@ -1,10 +1,10 @@
 package dev.quorate.benchmark;
 
+import static dev.quorate.benchmark.Turns.CALLERS;
+
+import dev.quorate.benchmark.Turns.Caller;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
-import dev.quorate.core.Versions;
 import dev.quorate.gateway.GatewayCommand;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
@@ -13,21 +13,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import picocli.CommandLine;
 
 /**
@@ -35,7 +28,6 @@ import picocli.CommandLine;
  * caller has one write under way. Four replicas and the callers run in this process, and the gateway in another, with a heap of 128 MiB.
  */
 public final class GatewayFigures {
-    private static final int CALLERS = 64;
 
     private GatewayFigures() {}
 
@@ -62,100 +54,33 @@ public final class GatewayFigures {
         }
     }
 
-    /** One caller's work. */
-    private interface Caller {
-        long callsUntil(int number, long endNanos) throws IOException;
-    }
-
     public static void main(String[] args) throws Exception {
-        if (args.length < 1 || args.length > 3) {
-            System.err.println("usage: GatewayFigures DIRECTORY [SECONDS [ROUNDS]]");
-            System.exit(2);
-        }
-        int seconds = args.length > 1 ? Integer.parseInt(args[1]) : 20;
-        int rounds = args.length > 2 ? Integer.parseInt(args[2]) : 5;
-        Path path = Files.createTempDirectory(Files.createDirectories(Path.of(args[0])), "cluster");
-        ClusterFolder folder =
-                ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), CALLERS + 1);
-        folder.setVersions(Versions.newest(ObjectService.of(Counts.class, Stored::new)));
-        List<AutoCloseable> open = new ArrayList<>();
+        Turns turns = Turns.of(GatewayFigures.class, args);
+        Deque<AutoCloseable> open = new ArrayDeque<>();
         try {
-            for (int id = 0; id < 4; id++) {
-                Replica replica = folder.start(id, ObjectService.of(Counts.class, Stored::new));
-                open.add(replica);
-            }
+            ClusterFolder folder = turns.start(() -> ObjectService.of(Counts.class, Stored::new), CALLERS + 1, open);
             Caller http = startGateway(folder, open);
-            compare(connectClients(folder, open), http, seconds, rounds);
+            turns.compare("Java", connectClients(folder, open), "HTTP", http);
         } finally {
-            Collections.reverse(open);
             for (AutoCloseable each : open) {
                 each.close();
             }
         }
     }
 
-    private static void compare(Caller java, Caller http, int seconds, int rounds) throws Exception {
-        List<Double> ratios = new ArrayList<>();
-        for (int round = 0; round <= rounds; round++) {
-            double ofJava = rate(java, seconds);
-            double ofHttp = rate(http, seconds);
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-8s Java %6.0f calls/s, HTTP %6.0f calls/s, ratio %.2f%n",
-                    round == 0 ? "warm-up" : "round " + round,
-                    ofJava,
-                    ofHttp,
-                    ofHttp / ofJava);
-            if (round > 0) {
-                ratios.add(ofHttp / ofJava);
-            }
-        }
-        Collections.sort(ratios);
-        System.out.printf(
-                Locale.ROOT,
-                "HTTP / Java: median %.2f, from %.2f to %.2f%n",
-                ratios.get(rounds / 2),
-                ratios.get(0),
-                ratios.get(rounds - 1));
-    }
-
-    private static double rate(Caller caller, int seconds) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
-        try {
-            long start = System.nanoTime();
-            long end = start + TimeUnit.SECONDS.toNanos(seconds);
-            List<Callable<Long>> work = IntStream.range(0, CALLERS)
-                    .<Callable<Long>>mapToObj(number -> () -> caller.callsUntil(number, end))
-                    .toList();
-            long calls = 0;
-            for (Future<Long> done : threads.invokeAll(work)) {
-                calls += done.get();
-            }
-            return calls * 1e9 / (System.nanoTime() - start);
-        } finally {
-            threads.shutdown();
-        }
-    }
-
-    private static Caller connectClients(ClusterFolder folder, List<AutoCloseable> open) throws IOException {
+    private static Caller connectClients(ClusterFolder folder, Deque<AutoCloseable> open) throws IOException {
         List<Counts> proxies = new ArrayList<>();
         for (int id = 0; id < CALLERS; id++) {
             BftClient client = folder.connect(id);
-            open.add(client);
+            open.push(client);
             proxies.add(ObjectClient.of(Counts.class, client));
             proxies.get(id).add(id); // Waits for its connections.
         }
-        return (number, end) -> {
-            long calls = 0;
-            for (; System.nanoTime() - end < 0; calls++) {
-                proxies.get(number).add(number);
-            }
-            return calls;
-        };
+        return Turns.repeating(number -> proxies.get(number).add(number));
     }
 
-    private static Caller startGateway(ClusterFolder folder, List<AutoCloseable> open) throws IOException {
-        String address = addresses(1).get(0);
+    private static Caller startGateway(ClusterFolder folder, Deque<AutoCloseable> open) throws IOException {
+        String address = Turns.addresses(1).get(0);
         Process gateway = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
@@ -169,7 +94,7 @@ public final class GatewayFigures {
                         address)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        open.add(gateway::destroy);
+        open.push(gateway::destroy);
         if (gateway.inputReader().lines().noneMatch(line -> line.startsWith("The gateway listens"))) {
             throw new IOException("the gateway did not start");
         }
@@ -201,18 +126,6 @@ public final class GatewayFigures {
                 }
             }
             return calls;
-        }
-    }
-
-    private static List<String> addresses(int count) throws IOException {
-        if (count == 0) {
-            return new ArrayList<>();
-        }
-        // It stays open meanwhile, so that the ports differ.
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            List<String> all = addresses(count - 1);
-            all.add("127.0.0.1:" + free.getLocalPort());
-            return all;
         }
     }
 }

@@ -24,8 +24,10 @@ import dev.quorate.sample.kv.KvResult.Refused;
 import dev.quorate.sample.kv.KvResult.Value;
 import dev.quorate.sample.kv.layout.KvLayout;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The store's operations on a map with the layout of {@link KvLayout}. */
 record Entries(StateMap map, long maxStoreBytes) {
@@ -44,7 +46,7 @@ record Entries(StateMap map, long maxStoreBytes) {
         } else if (operation instanceof CompareAndSet cas) {
             return compareAndSet(cas, at);
         } else if (operation instanceof Scan scan) {
-            return scan(scan);
+            return scan(scan, written -> {});
         } else if (operation instanceof Noop noop) {
             return new Padding(Bytes.wrap(new byte[noop.resultBytes()]));
         } else if (operation instanceof Fill fill) {
@@ -60,6 +62,13 @@ record Entries(StateMap map, long maxStoreBytes) {
         return ReadResult.of(
                 ResultFormat.encode(new Value(stored.map(KvLayout::userValue))),
                 stored.or(() -> map.get(LAST_REMOVAL)).map(KvLayout::writtenAt).orElse(SequenceNumber.ZERO));
+    }
+
+    /** A page has not changed since its youngest entry was written, or the entry after it, or since the last removal of any key. */
+    ReadResult read(Scan scan) {
+        List<SequenceNumber> changes = new ArrayList<>();
+        changes.add(map.get(LAST_REMOVAL).map(KvLayout::writtenAt).orElse(SequenceNumber.ZERO));
+        return ReadResult.of(ResultFormat.encode(scan(scan, changes::add)), Collections.max(changes));
     }
 
     private Optional<Bytes> get(Bytes key) {
@@ -93,12 +102,14 @@ record Entries(StateMap map, long maxStoreBytes) {
         return put(cas.key(), cas.update(), at) ? new Applied(true) : FULL;
     }
 
-    private KvResult scan(Scan scan) {
+    /** @param seen gets the position at which each entry was written that the page depends on */
+    private KvResult scan(Scan scan, Consumer<SequenceNumber> seen) {
         List<Entry> page = new ArrayList<>();
         long bytes = 0;
         for (StateMap.Entry stored :
                 map.range(KvLayout.key(scan.from()), scan.to().map(KvLayout::key))) {
             Entry entry = new Entry(KvLayout.userKey(stored.key()).orElseThrow(), KvLayout.userValue(stored.value()));
+            seen.accept(KvLayout.writtenAt(stored.value()));
             bytes += entry.key().length() + entry.value().length();
             if (page.size() == scan.limit()
                     || ResultFormat.pageBytes(page.size() + 1, bytes) > KvLimits.MAX_RESULT_BYTES) {

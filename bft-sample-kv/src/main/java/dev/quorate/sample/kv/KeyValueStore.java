@@ -16,6 +16,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.sample.kv.KvOperation.Fill;
 import dev.quorate.sample.kv.KvOperation.Get;
 import dev.quorate.sample.kv.KvOperation.Migrate;
+import dev.quorate.sample.kv.KvOperation.Scan;
 import dev.quorate.sample.kv.KvResult.Count;
 import dev.quorate.sample.kv.KvResult.Reason;
 import dev.quorate.sample.kv.KvResult.Refused;
@@ -106,13 +107,16 @@ public final class KeyValueStore extends MapService {
         }
     }
 
-    /** Answers a get. The store knows the last change only of single keys, so all other reads are ordered. */
+    /** Answers a get or a scan. The store does not know when its size last changed, so that is ordered. */
     @Override
     protected ReadResult read(Operation operation, StateMap state) throws FormatException {
-        if (!(OperationFormat.decode(operation.bytes()) instanceof Get get)) {
-            throw new UnsupportedOperationException("only a get can be read without being ordered");
+        KvOperation decoded = OperationFormat.decode(operation.bytes());
+        if (decoded instanceof Get get) {
+            return entries(operation, state).read(get.key());
+        } else if (decoded instanceof Scan scan) {
+            return entries(operation, state).read(scan);
         }
-        return entries(operation, state).read(get.key());
+        throw new UnsupportedOperationException("only a get or a scan can be read without being ordered");
     }
 
     /** Every client may read every key, so it may have every proof. */

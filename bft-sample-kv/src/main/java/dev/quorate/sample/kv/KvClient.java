@@ -76,6 +76,12 @@ public final class KvClient implements AutoCloseable {
         return invoke(new KvOperation.Scan(from, to, limit), Page.class);
     }
 
+    /** Like {@link #scan}, but in a cluster with fast reads it is not ordered: see {@link #get}. */
+    public CompletableFuture<Page> readRange(Bytes from, Optional<Bytes> to, int limit) {
+        return client.read(OperationFormat.encode(new KvOperation.Scan(from, to, limit)))
+                .thenApply(answer -> read(answer, Page.class));
+    }
+
     /**
      * A proof of the value of a key, or of its absence: see {@link BftClient#prove(ProofQuery)}. Read it with {@link
      * ProvenRange#check}.

@@ -15,6 +15,7 @@ import dev.quorate.sample.kv.KvResult.Value;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,7 @@ public final class Workload implements AutoCloseable {
             KvOperation operation = choose(dice, key, seen.getOrDefault(key, Optional.empty()), text(client + "." + i));
             Call call = new Call(client, operation, System.nanoTime(), Call.NEVER, Optional.empty());
             try {
-                KvResult result = KvClient.await(send(clients.get(client), operation), patience);
+                KvResult result = KvClient.await(send(clients.get(client), operation, i % 2 == 0), patience);
                 call = new Call(client, operation, call.invokedNanos(), System.nanoTime(), Optional.of(result));
             } catch (InvocationException e) {
                 calls.add(call);
@@ -147,13 +148,19 @@ public final class Workload implements AutoCloseable {
         };
     }
 
-    private static CompletableFuture<? extends KvResult> send(KvClient kv, KvOperation operation) {
+    /** @param asRange whether a get reads the range that holds only its key */
+    private static CompletableFuture<? extends KvResult> send(KvClient kv, KvOperation operation, boolean asRange) {
         if (operation instanceof Put put) {
             return kv.put(put.key(), put.value()).thenApply(nothing -> new Done());
         } else if (operation instanceof Delete delete) {
             return kv.delete(delete.key()).thenApply(Applied::new);
         } else if (operation instanceof CompareAndSet cas) {
             return kv.compareAndSet(cas.key(), cas.expected(), cas.update()).thenApply(Applied::new);
+        } else if (asRange) {
+            Bytes key = key(operation);
+            return kv.readRange(key, Optional.of(Bytes.wrap(Arrays.copyOf(key.toArray(), key.length() + 1))), 1)
+                    .thenApply(page ->
+                            new Value(page.entries().stream().findFirst().map(KvResult.Entry::value)));
         } else {
             return kv.get(key(operation)).thenApply(Value::new);
         }

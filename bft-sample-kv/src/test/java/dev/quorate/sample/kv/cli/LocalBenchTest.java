@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** {@code kv bench --local}, with replicas in processes of their own. */
@@ -56,6 +58,23 @@ class LocalBenchTest {
         Map<?, ?> result = parse(bench.out());
         assertThat(result.get("stateMib")).isEqualTo(2);
         assertThat(result.get("completed")).asInstanceOf(INTEGER).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, uniform", "e, zipfian"})
+    void aWorkloadOfYcsbRunsBesideAScanner(String workload, String keys) {
+        Cli.Timed bench = Cli.runLongEnough(
+                1,
+                Cli::hasMeasured,
+                ("bench --local --replicas 1 --clients 1 --state 1 --entry 200 --fast-reads --scanner --warmup 0 --json"
+                                + " --workload " + workload + " --keys " + keys)
+                        .split(" "));
+
+        Map<?, ?> result = parse(bench.out());
+        assertThat(result.get("workload")).isEqualTo(workload);
+        assertThat(result.get("keys")).isEqualTo(keys);
+        assertThat(result.get("fastReads")).isEqualTo(true);
+        assertThat(result.get("failed")).isEqualTo(0);
     }
 
     @Test

@@ -86,6 +86,7 @@ class MistakesTest {
         bench DIR --state 10            | --state goes with --local
         bench --local --state 0         | --state is 0, but has to be from 1 to 102400
         bench --local --entry 200       | --entry goes with --state
+        bench --local --workload b      | each go with --state
         bench --local --state 1 --entry 0 | --entry is 0, but has to be from 32 to 262144
         bench DIR --recovery            | --heap and --recovery go with --local
         bench --local --recovery --replicas 1 | enough replicas to tolerate a fault

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -61,9 +62,14 @@ record Bench(
             throws IOException, InterruptedException {
         Deque<BenchResult> results = new ArrayDeque<>();
         List<KvClient> connected = new ArrayList<>();
+        List<KvClient> scanners = new ArrayList<>();
         try {
             int most = loads.get(loads.size() - 1).clients();
-            Connections.open(most, folder, config, timeout, connected, progress);
+            boolean scans = state.filter(BenchState::scans).isPresent();
+            Connections.open(most + (scans ? 1 : 0), folder, config, timeout, connected, progress);
+            if (scans) {
+                scanners.add(connected.remove(most));
+            }
             if (state.isPresent()) {
                 state.get().fill(connected.get(0), timeout, progress);
             }
@@ -77,7 +83,8 @@ record Bench(
                 if (loads.size() > 1) {
                     progress.say(load.name());
                 }
-                results.addFirst(measure(load, results.isEmpty() ? warmup : settling(), connected, meter, progress));
+                results.addFirst(
+                        measure(load, results.isEmpty() ? warmup : settling(), connected, scanners, meter, progress));
             }
             List<BenchFootprint> footprints = local.stream()
                     .flatMap(cluster ->
@@ -96,18 +103,26 @@ record Bench(
         } finally {
             progress.end();
             connected.forEach(KvClient::close);
+            scanners.forEach(KvClient::close);
         }
     }
 
     private List<Supplier<CompletableFuture<Void>>> senders(List<KvClient> clients) {
-        Bytes padding = Bytes.wrap(new byte[requestBytes]);
+        Bytes padding = Bytes.wrap(new byte[valueBytes()]);
         return clients.stream()
                 .<Supplier<CompletableFuture<Void>>>map(client -> () -> send(client, padding))
                 .toList();
     }
 
+    /** The bytes that a request brings, if it is no read. */
+    int valueBytes() {
+        return state.filter(some -> some.mix().isPresent())
+                .map(BenchState::entryBytes)
+                .orElse(requestBytes);
+    }
+
     private CompletableFuture<Void> send(KvClient client, Bytes padding) {
-        return state.isPresent() ? state.get().write(client, padding) : client.noop(padding, replyBytes);
+        return state.isPresent() ? state.get().send(client, padding) : client.noop(padding, replyBytes);
     }
 
     /** What a warm cluster needs to get used to another load. */
@@ -116,12 +131,27 @@ record Bench(
     }
 
     private BenchResult measure(
-            BenchLoad load, Duration before, List<KvClient> clients, BenchMeter meter, Progress progress)
+            BenchLoad load,
+            Duration before,
+            List<KvClient> clients,
+            List<KvClient> scanners,
+            BenchMeter meter,
+            Progress progress)
             throws InterruptedException {
         BenchMeter.Views firstView = meter.view().join();
         try (BenchClock clock = new BenchClock()) {
             BenchLoop loop = new BenchLoop(load, senders(clients), clock, before, measured, runs);
-            CompletableFuture<Void> end = loop.start();
+            BenchLoop scans = new BenchLoop(
+                    new BenchLoad(1, 1, OptionalInt.empty()),
+                    scanners.stream()
+                            .<Supplier<CompletableFuture<Void>>>map(
+                                    client -> () -> state.orElseThrow().scan(client))
+                            .toList(),
+                    clock,
+                    before,
+                    measured,
+                    runs);
+            CompletableFuture<Void> end = CompletableFuture.allOf(loop.start(), scans.start());
             BenchSeconds seconds = new BenchSeconds(loop, clock, before, progress);
             List<BenchMeter.Reading> readings = new ArrayList<>();
             seconds.watchUntil(before);
@@ -140,8 +170,8 @@ record Bench(
                     load,
                     outcomes,
                     seconds.answered(),
-                    loop.failed(),
-                    loop.lastFailure(),
+                    loop.failed() + scans.failed(),
+                    loop.failed() > 0 ? loop.lastFailure() : scans.lastFailure(),
                     warmView.join().since(firstView),
                     meter.view().join().since(warmView.join()));
         }

@@ -100,6 +100,9 @@ public final class BenchCommand implements Callable<Integer> {
             description = "With --local. " + DurabilityName.DESCRIPTION)
     private Durability durability;
 
+    @Option(names = "--fast-reads", description = "With --local. Answer reads without ordering them.")
+    private boolean fastReads;
+
     @Mixin
     private BenchLoadOptions load;
 
@@ -185,9 +188,10 @@ public final class BenchCommand implements Callable<Integer> {
             if (protocol != null) {
                 throw new ParameterException(spec.commandLine(), "--protocol goes with --local; DIR has its own");
             }
-            if (replicas != null || signatures != null) {
+            if (replicas != null || signatures != null || fastReads) {
                 throw new ParameterException(
-                        spec.commandLine(), "--replicas and --signatures go with --local; DIR has its own");
+                        spec.commandLine(),
+                        "--fast-reads, --replicas and --signatures go with --local; DIR has its own");
             }
             if (durability != null) {
                 throw new ParameterException(
@@ -223,8 +227,10 @@ public final class BenchCommand implements Callable<Integer> {
                     "--recovery goes with one load, --durability sync, and enough replicas to tolerate a fault");
         }
         Choices choices = UsigChoice.choices(chosen, usig(chosen, mode))
+                .withFastReads(fastReads)
                 .withSignatures(signatures == null ? SignatureScheme.DEFAULT : SignaturesName.require(signatures));
-        LocalCluster.Plan plan = LocalCluster.Plan.of(chosen, number, mostClients(loads), state.javaOptions())
+        LocalCluster.Plan plan = LocalCluster.Plan.of(
+                        chosen, number, mostClients(loads) + state.extraClients(), state.javaOptions())
                 .with(mode)
                 .with(choices);
         try (LocalCluster cluster = LocalCluster.create("kv-bench-", plan)) {

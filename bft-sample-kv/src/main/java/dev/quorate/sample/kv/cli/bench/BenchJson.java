@@ -45,11 +45,18 @@ final class BenchJson {
         out.writeNumberField("clients", load.clients());
         out.writeNumberField("pipeline", load.underWay());
         out.writeObjectField("rate", load.rate().isPresent() ? load.rate().getAsInt() : null);
-        out.writeNumberField("requestBytes", bench.requestBytes());
+        out.writeNumberField("requestBytes", bench.valueBytes());
         out.writeNumberField("replyBytes", bench.replyBytes());
         out.writeNumberField("stateMib", bench.state().map(BenchState::mib).orElse(0));
         out.writeNumberField(
                 "entryBytes", bench.state().map(BenchState::entryBytes).orElse(0));
+        out.writeStringField(
+                "workload",
+                bench.state().flatMap(BenchState::mix).map(BenchMix::toString).orElse(null));
+        out.writeStringField(
+                "keys", bench.state().map(state -> state.keys().toString()).orElse(null));
+        out.writeBooleanField("scanner", bench.state().filter(BenchState::scans).isPresent());
+        out.writeBooleanField("fastReads", report.config().fastReads());
         number("warmupSeconds", 3, bench.warmup().toMillis() / 1e3);
         number("seconds", 3, bench.measured().toMillis() / 1e3);
     }

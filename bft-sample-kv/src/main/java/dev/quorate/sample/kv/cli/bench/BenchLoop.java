@@ -88,10 +88,11 @@ final class BenchLoop {
             running.set(1);
             clock.after(0, () -> offer(0));
         } else {
-            running.set(clients.size() * load.underWay());
+            running.set(1 + clients.size() * load.underWay());
             for (int i = 0; i < load.underWay(); i++) {
                 clients.forEach(this::next);
             }
+            finishOne();
         }
         return ended;
     }

@@ -32,11 +32,9 @@ record BenchReport(ClusterConfig config, Optional<Durability> durability, Bench 
                         .orElse("")
                 + (config.signatureScheme().equals(SignatureScheme.DEFAULT) ? "" : ", " + config.signatureScheme())
                 + durability.map(mode -> ", " + DurabilityName.nameOf(mode)).orElse("") + ", " + config.n()
-                + " replicas; requests of " + bench.requestBytes() + " bytes"
-                + bench.state()
-                        .map(state -> ", written to a state of " + state.mib() + " MiB in entries of "
-                                + state.entryBytes() + " bytes")
-                        .orElse(", replies of " + bench.replyBytes());
+                + " replicas" + (config.fastReads() ? ", fast reads" : "") + "; requests of " + bench.valueBytes()
+                + " bytes"
+                + bench.state().map(state -> ", " + state.describe()).orElse(", replies of " + bench.replyBytes());
     }
 
     /** How it was measured. */

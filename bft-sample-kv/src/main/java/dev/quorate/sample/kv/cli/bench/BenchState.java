@@ -9,6 +9,7 @@ import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
+import dev.quorate.sample.kv.KvOperation;
 import dev.quorate.sample.kv.KvOperation.Fill;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,15 +17,19 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /**
- * The state of {@code kv bench --state}: entries that fill the store, and writes at random places between them.
+ * The state of {@code kv bench --state}: entries that fill the store, and requests at random places among them.
  *
  * @param entryBytes the length of each entry's value
+ * @param mix empty if each request puts a value beside an entry
+ * @param scans whether one more client reads the largest ranges all the time. Its requests are not measured
  */
-record BenchState(int mib, int entryBytes) {
+record BenchState(int mib, int entryBytes, Optional<BenchMix> mix, BenchKeys keys, boolean scans) {
     /** A replica holds the writes since its last checkpoint in the heap, so a batch of fills has to be small. */
     private static final int FILL_BYTES = 256 << 10;
 
@@ -96,9 +101,37 @@ record BenchState(int mib, int entryBytes) {
         }
     }
 
-    /** Puts {@code value} beside a random entry. To overwrite the entry would change the size of the state. */
-    CompletableFuture<Void> write(KvClient client, Bytes value) {
-        Bytes entry = Fill.key(ThreadLocalRandom.current().nextLong(entries()));
-        return client.put(Bytes.wrap(Arrays.copyOf(entry.unsafeArray(), entry.length() + 1)), value);
+    /** Sends one request of the load. */
+    CompletableFuture<Void> send(KvClient client, Bytes value) {
+        RandomGenerator random = ThreadLocalRandom.current();
+        Bytes key = Fill.key(keys.draw(entries(), random));
+        KvOperation operation =
+                mix.map(some -> some.draw(key, value, random)).orElseGet(() -> new KvOperation.Put(beside(key), value));
+        if (operation instanceof KvOperation.Put put) {
+            return client.put(put.key(), put.value());
+        } else if (operation instanceof KvOperation.Scan scan) {
+            return client.readRange(scan.from(), scan.to(), scan.limit()).thenApply(page -> null);
+        }
+        return client.get(key).thenApply(found -> null);
+    }
+
+    /** Reads as much as one request can, from a random entry on. */
+    CompletableFuture<Void> scan(KvClient client) {
+        Bytes from = Fill.key(ThreadLocalRandom.current().nextLong(entries()));
+        return client.readRange(from, Optional.empty(), KvLimits.MAX_SCAN_ENTRIES)
+                .thenApply(page -> null);
+    }
+
+    /** The key that follows an entry's. */
+    static Bytes beside(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), key.length() + 1));
+    }
+
+    /** What the requests do, for a report. */
+    String describe() {
+        return mix.map(some -> "YCSB " + some.name() + " on").orElse("written to") + " a state of " + mib
+                + " MiB in entries of "
+                + entryBytes + " bytes" + (keys == BenchKeys.ZIPFIAN ? ", Zipfian keys" : "")
+                + (scans ? ", beside a client that scans" : "");
     }
 }

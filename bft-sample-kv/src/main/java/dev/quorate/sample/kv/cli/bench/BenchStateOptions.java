@@ -34,6 +34,26 @@ final class BenchStateOptions {
                     "With --state. Bytes in each value that fills the store (default: " + DEFAULT_ENTRY_BYTES + ").")
     private Integer entryBytes;
 
+    @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            description =
+                    "With --state. Run a workload of YCSB instead of the puts: a reads entries and replaces them in equal"
+                            + " shares, b reads 95%%, c only reads, and e reads ranges of up to 100 entries and adds 5%%."
+                            + " Values have --entry bytes.")
+    private BenchMix mix;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "NAME",
+            description = "With --state. How requests choose their entries: uniform (default) or zipfian.")
+    private BenchKeys keys;
+
+    @Option(
+            names = "--scanner",
+            description = "With --state. One more client reads the largest ranges all the time. It is not measured.")
+    private boolean scans;
+
     @Option(names = "--heap", paramLabel = "MIB", description = "With --local. Limit the heap of each replica.")
     private Integer heapMib;
 
@@ -55,6 +75,8 @@ final class BenchStateOptions {
         if (mib == null) {
             if (entryBytes != null) {
                 throw CliException.mistake("--entry goes with --state");
+            } else if (mix != null || keys != null || scans) {
+                throw CliException.mistake("--workload, --keys and --scanner each go with --state");
             }
             return;
         }
@@ -63,7 +85,10 @@ final class BenchStateOptions {
             requireRange("--entry", entryBytes, MIN_ENTRY_BYTES, KvLimits.MAX_VALUE_BYTES);
         }
         if (!local) {
-            throw CliException.mistake("--state goes with --local, because it would write into the store of DIR");
+            throw CliException.mistake("--state requires --local: it fills the store with test data");
+        }
+        if (mix != null && requestBytes > 0) {
+            throw CliException.mistake("--workload writes values of --entry bytes, so leave out --request");
         }
         if (replyBytes > 0 || requestBytes > MAX_WRITE_BYTES) {
             throw CliException.mistake(
@@ -73,7 +98,17 @@ final class BenchStateOptions {
 
     Optional<BenchState> state() {
         return Optional.ofNullable(mib)
-                .map(size -> new BenchState(size, entryBytes == null ? DEFAULT_ENTRY_BYTES : entryBytes));
+                .map(size -> new BenchState(
+                        size,
+                        entryBytes == null ? DEFAULT_ENTRY_BYTES : entryBytes,
+                        Optional.ofNullable(mix),
+                        keys == null ? BenchKeys.UNIFORM : keys,
+                        scans));
+    }
+
+    /** How many clients it needs beside those that are measured. */
+    int extraClients() {
+        return scans ? 1 : 0;
     }
 
     boolean measuresRecovery() {

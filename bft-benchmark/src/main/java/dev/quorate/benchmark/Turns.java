@@ -1,0 +1,132 @@
+package dev.quorate.benchmark;
+
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Compares two ways to call a service: 64 threads call in one way, then in the other, again and again. */
+record Turns(Path directory, int seconds, int rounds) {
+    static final int CALLERS = 64;
+
+    /** One thread's work. */
+    interface Caller {
+        /** Returns how many calls it has made. */
+        long callsUntil(int number, long endNanos) throws Exception;
+    }
+
+    /** Reads {@code DIRECTORY [SECONDS [ROUNDS]]}, or ends the process. */
+    static Turns of(Class<?> program, String[] args) {
+        if (args.length < 1 || args.length > 3) {
+            System.err.println("usage: " + program.getSimpleName() + " DIRECTORY [SECONDS [ROUNDS]]");
+            System.exit(2);
+        }
+        return new Turns(
+                Path.of(args[0]),
+                args.length > 1 ? Integer.parseInt(args[1]) : 20,
+                args.length > 2 ? Integer.parseInt(args[2]) : 5);
+    }
+
+    /** A caller that makes one call after the other. */
+    static Caller repeating(IntConsumer call) {
+        return (number, end) -> {
+            long calls = 0;
+            for (; System.nanoTime() - end < 0; calls++) {
+                call.accept(number);
+            }
+            return calls;
+        };
+    }
+
+    /** Starts four replicas with PBFT in this process, and adds them to {@code open}. */
+    ClusterFolder start(Supplier<ReplicatedService> service, int clients, Deque<AutoCloseable> open)
+            throws IOException {
+        Path path = Files.createTempDirectory(Files.createDirectories(directory), "cluster");
+        ClusterFolder folder =
+                ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients);
+        folder.setVersions(Versions.newest(service.get()));
+        for (int id = 0; id < 4; id++) {
+            open.push(folder.start(id, service.get()));
+        }
+        return folder;
+    }
+
+    /** After a round of warm-up, prints both rates of each round, and the median of their ratios. */
+    void compare(String baseName, Caller base, String otherName, Caller other) throws Exception {
+        List<Double> ratios = new ArrayList<>();
+        for (int round = 0; round <= rounds; round++) {
+            double ofBase = rate(base);
+            double ofOther = rate(other);
+            System.out.printf(
+                    Locale.ROOT,
+                    "%-8s %s %6.0f calls/s, %s %6.0f calls/s, ratio %.2f%n",
+                    round == 0 ? "warm-up" : "round " + round,
+                    baseName,
+                    ofBase,
+                    otherName,
+                    ofOther,
+                    ofOther / ofBase);
+            if (round > 0) {
+                ratios.add(ofOther / ofBase);
+            }
+        }
+        Collections.sort(ratios);
+        System.out.printf(
+                Locale.ROOT,
+                "%s / %s: median %.2f, from %.2f to %.2f%n",
+                otherName,
+                baseName,
+                ratios.get(rounds / 2),
+                ratios.get(0),
+                ratios.get(rounds - 1));
+    }
+
+    private double rate(Caller caller) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
+        try {
+            long start = System.nanoTime();
+            long end = start + TimeUnit.SECONDS.toNanos(seconds);
+            List<Callable<Long>> work = IntStream.range(0, CALLERS)
+                    .<Callable<Long>>mapToObj(number -> () -> caller.callsUntil(number, end))
+                    .toList();
+            long calls = 0;
+            for (Future<Long> done : threads.invokeAll(work)) {
+                calls += done.get();
+            }
+            return calls * 1e9 / (System.nanoTime() - start);
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    /** Free addresses on the loopback interface. */
+    static List<String> addresses(int count) throws IOException {
+        if (count == 0) {
+            return new ArrayList<>();
+        }
+        // It stays open meanwhile, so that the ports differ.
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            List<String> all = addresses(count - 1);
+            all.add("127.0.0.1:" + free.getLocalPort());
+            return all;
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package dev.quorate.benchmark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The programs that docs/benchmarks.md names, at the smallest size. */
+@Tag("long")
+class FiguresTest {
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(classes = {GatewayFigures.class, PutFigures.class})
+    void aComparisonEndsWithItsMedian(Class<?> program) throws Exception {
+        Process run = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        program.getName(),
+                        directory.toString(),
+                        "1",
+                        "1")
+                .redirectErrorStream(true)
+                .start();
+        String printed = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(run.waitFor()).as(printed).isZero();
+        assertThat(printed).containsPattern("median [0-9.]*[1-9]");
+    }
+}
