@@ -83,7 +83,7 @@ class MistakesTest {
         bench --local --clients 3,4 --ramp | --ramp goes with one load
         bench --local --plot a.svg      | --plot draws a curve: give a list of loads
         bench --local --plot NONE/a.svg --rate 1,2 | there is no folder for --plot NONE/a.svg
-        bench DIR --state 10            | --state goes with --local
+        bench DIR --state 10            | --state requires --local
         bench --local --state 0         | --state is 0, but has to be from 1 to 102400
         bench --local --entry 200       | --entry goes with --state
         bench --local --workload b      | each go with --state
