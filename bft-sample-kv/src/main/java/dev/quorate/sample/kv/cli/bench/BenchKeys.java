@@ -1,6 +1,5 @@
 package dev.quorate.sample.kv.cli.bench;
 
-import java.math.BigInteger;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
@@ -12,8 +11,8 @@ enum BenchKeys {
 
     private static final double POWER = 1 - 0.99;
 
-    /** A prime beyond any number of entries, so that multiplying by it permutes them. */
-    private static final BigInteger SCATTER = BigInteger.valueOf(2_305_843_009_213_693_951L);
+    /** Steps of this share of a circle spread most evenly over it (Knuth, volume 3, section 6.4). */
+    private static final double GOLDEN_SHARE = (Math.sqrt(5) - 1) / 2;
 
     /** The number of an entry, from 0. */
     long draw(long entries, RandomGenerator random) {
@@ -22,10 +21,20 @@ enum BenchKeys {
         }
         // Inverts the integral of the density, in which rank r reaches from r - 0.5 to r + 0.5.
         double integral = random.nextDouble(Math.pow(0.5, POWER), Math.pow(entries + 0.5, POWER));
-        return BigInteger.valueOf(Math.round(Math.pow(integral, 1 / POWER)))
-                .multiply(SCATTER)
-                .mod(BigInteger.valueOf(entries))
-                .longValue();
+        return Math.multiplyExact(Math.round(Math.pow(integral, 1 / POWER)), stride(entries)) % entries;
+    }
+
+    /** The distance between the entries of two successive ranks. It shares no divisor with their number, so it reaches all. */
+    private static long stride(long entries) {
+        long stride = Math.round(entries * GOLDEN_SHARE);
+        while (gcd(entries, stride) != 1) {
+            stride++;
+        }
+        return stride;
+    }
+
+    private static long gcd(long a, long b) {
+        return b == 0 ? a : gcd(b, a % b);
     }
 
     /** As users type it. */

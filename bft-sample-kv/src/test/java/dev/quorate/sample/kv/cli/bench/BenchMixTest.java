@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BenchMixTest {
     private static final int DRAWS = 100_000;
@@ -45,5 +46,17 @@ class BenchMixTest {
         assertThat(counts[999]).isCloseTo(12_900, withinPercentage(15));
         assertThat(counts[998]).isCloseTo(6_500, withinPercentage(10));
         assertThat(counts[990]).isCloseTo(1_300, withinPercentage(10));
+    }
+
+    /** Sizes of states and entries are mostly powers of two. Popular entries at the store's end would make most ranges short. */
+    @ParameterizedTest
+    @ValueSource(ints = {1000, 1024, 6400, 65_536})
+    void popularEntriesAreScattered(int entries) {
+        int[] tenths = new int[10];
+        for (int i = 0; i < 2000; i++) {
+            tenths[(int) (10 * BenchKeys.ZIPFIAN.draw(entries, random) / entries)]++;
+        }
+
+        assertThat(Arrays.stream(tenths).max().orElseThrow()).isLessThan(500);
     }
 }
