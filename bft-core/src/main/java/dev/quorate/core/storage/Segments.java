@@ -12,6 +12,7 @@ import java.util.List;
  * and a segment that is not needed any more becomes a new one, because writing its length once more takes longest.
  */
 final class Segments {
+    private static final int ZEROS_BYTES = 1 << 20;
 
     private final Disk disk;
     private final Bytes salt;
@@ -60,9 +61,8 @@ final class Segments {
         }
         DiskFile made = disk.create(Layout.SPARE);
         try {
-            // In small pieces: Linux caches a large write as one large page, which makes each later append dearer.
-            for (int at = 0; at < length; at += Layout.BLOCK_BYTES) {
-                made.write(at, ByteBuffer.allocate(Math.min(Layout.BLOCK_BYTES, length - at)));
+            for (int at = 0; at < length; at += ZEROS_BYTES) {
+                made.write(at, ByteBuffer.allocate(Math.min(ZEROS_BYTES, length - at)));
             }
             return made;
         } catch (IOException | RuntimeException e) {
