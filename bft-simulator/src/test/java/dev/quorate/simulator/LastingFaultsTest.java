@@ -38,6 +38,7 @@ final class LastingFaultsTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("N13 connections break and come back, again and again")
+    @FirstCasesInGate
     void n13FlappingLinks(Protocol protocol) {
         happens(protocol, has(Fault.Kind.FLAPPING_LINKS), "link breaks and comes back");
     }

@@ -185,6 +185,7 @@ final class RegressionSeedsTest {
 
     /** Both other replicas are replaced while it is cut off. */
     @Test
+    @Tag("long")
     void aReplicaThatKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {
         run(mild(MINBFT), 93913);
 

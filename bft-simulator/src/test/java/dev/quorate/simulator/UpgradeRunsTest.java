@@ -14,7 +14,6 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.node.CoreFactory;
-import dev.quorate.testing.FirstCasesInGate;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
@@ -88,7 +87,7 @@ final class UpgradeRunsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
-    @FirstCasesInGate
+    @Tag("long")
     void aMigrationThatDoesNotRunOnceIsFoundEvenIfAllReplicasAgree(int times) {
         CoreFactory broken = new CoreFactory() {
             @Override

@@ -135,7 +135,7 @@ public sealed interface Event {
     record ClockRead(long wallClockMillis) implements Event {}
 
     /**
-     * A round ends. Only now does the primary propose: all requests of the round form one batch, so load decides its size.
+     * A round ends. Only now does the primary make a batch, of all requests that wait. So load decides its size.
      *
      * @param wallClockMillis the machine's clock, in milliseconds since 1970
      */

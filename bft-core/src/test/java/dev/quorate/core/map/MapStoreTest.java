@@ -216,6 +216,7 @@ class MapStoreTest {
     }
 
     @Test
+    @Tag("long")
     void muchGarbageIsDeletedInPortionsAndBeforeAnImportTrustsTheEngine() throws StoreException {
         Side source = new Side(1, 100_000).checkpoint(30_000, 0);
         Side side = new Side(1, 100_000).checkpoint(30_000, 0);

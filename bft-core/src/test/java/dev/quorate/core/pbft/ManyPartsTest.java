@@ -52,6 +52,7 @@ class ManyPartsTest {
             new PbftReplica(keys.config(), new ReplicaId(2), keys.replicaSealer(2), false, new PbftParts());
 
     @Test
+    @Tag("long")
     void aStateOfManyPartsIsFetched() throws IOException {
         StateImage image = new ServiceRunner(new ManyParts(), Limits.defaults())
                 .takeSnapshot(new Effect.TakeSnapshot(Steps.seq(64), Bookkeeping.of(Bytes.wrap(new byte[20]))))

@@ -2,6 +2,7 @@ package dev.quorate.simulator.scenario;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ final class ClientScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("L2 one number, another operation for each replica")
+    @FirstCasesInGate
     void l2AnotherOperationForEachReplica(Protocol protocol) {
         ClientScripts.l2AnotherOperationForEachReplica(protocol, CoreFactory.PRODUCTION);
     }

@@ -49,6 +49,7 @@ final class DiskScenariosTest {
 
     @ParameterizedTest
     @EnumSource
+    @FirstCasesInGate
     void d1OneAfterTheOther(Protocol protocol) {
         DiskScripts.d1OneAfterTheOther(protocol, CoreFactory.PRODUCTION);
     }
@@ -74,6 +75,7 @@ final class DiskScenariosTest {
 
     @ParameterizedTest
     @MethodSource("metadata")
+    @FirstCasesInGate
     void d7DamagedMetadata(Protocol protocol, String file) {
         DiskScripts.d7DamagedMetadata(protocol, file, CoreFactory.PRODUCTION);
     }

@@ -8,6 +8,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.testing.FirstCasesInGate;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class FailuresAddUpTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
+    @FirstCasesInGate
     void oneHungReplicaDoesNotDoubleTheTimeout(Protocol protocol) {
         int n = protocol == Protocol.PBFT ? 4 : 3;
         Scenario scenario = (protocol == Protocol.PBFT ? Scenario.pbft(n) : Scenario.minbft(n))

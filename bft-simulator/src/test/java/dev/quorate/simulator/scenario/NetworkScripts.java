@@ -332,9 +332,11 @@ public final class NetworkScripts {
         ScriptedClient client = scenario.client(0);
         Valve cut = scenario.lose(Flow.all().across(last(protocol)));
         for (int round = 1; round <= 10; round++) {
-            invoke(client, 10);
-            int expected = 10 * round;
-            scenario.runUntil(() -> client.results().size() == expected, LATER);
+            for (int half = 0; half < 2; half++) { // Each is one batch.
+                int expected = client.results().size() + 5;
+                invoke(client, 5);
+                scenario.runUntil(() -> client.results().size() == expected, LATER);
+            }
             scenario.runFor(Duration.ofSeconds(20));
         }
         assertThat(scenario.status(0).stable().value()).isGreaterThan(8);

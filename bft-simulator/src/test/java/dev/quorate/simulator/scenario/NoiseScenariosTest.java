@@ -2,6 +2,7 @@ package dev.quorate.simulator.scenario;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.testing.FirstCasesInGate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -11,6 +12,7 @@ final class NoiseScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("X4 a flood of messages about far positions and views")
+    @FirstCasesInGate
     void x4AFloodOfWhatIsFarAway(Protocol protocol) {
         NoiseScripts.x4AFloodOfWhatIsFarAway(protocol, CoreFactory.PRODUCTION);
     }

@@ -68,6 +68,7 @@ final class StateScenariosTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("T6 the fetcher and a source crash in the middle")
+    @FirstCasesInGate
     void t6FetcherAndSourceCrash(Protocol protocol) {
         StateScripts.t6FetcherAndSourceCrash(protocol, CoreFactory.PRODUCTION);
     }

@@ -64,6 +64,7 @@ final class ViewChangeScenariosTest {
 
     @Test
     @DisplayName("V9 timeouts that failed views drove up shrink again")
+    @Tag("long")
     void v9TheTimeoutShrinksAgain() {
         ViewChangeScripts.v9TheTimeoutShrinksAgain(CoreFactory.PRODUCTION);
     }

@@ -74,6 +74,7 @@ class RotateCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aClientThatSleptThroughTheChangeOfItsKeyNeedsNoNewFile() throws Exception {
         try (TestCluster cluster = TestCluster.of(Nothing::new).clients(1).open()) {
             ClusterFolder own = folderOfClient(cluster);

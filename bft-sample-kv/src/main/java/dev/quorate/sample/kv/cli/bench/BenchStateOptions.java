@@ -51,7 +51,8 @@ final class BenchStateOptions {
 
     @Option(
             names = "--scanner",
-            description = "With --state. One more client reads the largest ranges all the time. It is not measured.")
+            description =
+                    "With --state. One more client reads the largest ranges all the time. Only its failures are reported.")
     private boolean scans;
 
     @Option(names = "--heap", paramLabel = "MIB", description = "With --local. Limit the heap of each replica.")
