@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Commit 58424897 executed some calls of replicated objects in another way, and recorded no results with which a replay could be
+ * The epochs version executed some calls of replicated objects in another way, and recorded no results with which a replay could be
  * compared. So a replica rehearses such a log before it changes the store, and stops if a call would now have another effect.
  */
 public final class EarlierCalls {
@@ -52,9 +52,9 @@ public final class EarlierCalls {
         Optional<String> changed = watcher.get().firstChangedIn(() -> Rehearsal.run(store, usig, service));
         if (changed.isPresent()) {
             throw new ConfigException(
-                    "the log is from commit 58424897, and would now give another state than was acknowledged: "
+                    "the log is from the epochs version, and would now give another state than was acknowledged: "
                             + changed.get()
-                            + ". The store is unchanged. Have the earlier release take a checkpoint: see 'Upgrading from commit 58424897' in docs/guides/objects.md. To go on with the other state, start this replica once with acceptChangedResults");
+                            + ". The store is unchanged. Have that version of Quorate take a checkpoint: see 'Objects of the epochs version' in docs/guides/earlier-versions.md. To go on with the other state, start this replica once with acceptChangedResults");
         }
     }
 

@@ -10,7 +10,7 @@ import dev.quorate.core.wire.MessageRules;
 import java.util.Optional;
 
 /**
- * Releases up to commit {@code 3ca4e206} took the certificate out of a HANDOVER even if a faulty replica's CHECKPOINT in it names
+ * Releases up to the levels version took the certificate out of a HANDOVER even if a faulty replica's CHECKPOINT in it names
  * streams. They stored it in a STABLE, a VIEW-CHANGE or a NEW-VIEW, which the streams may make longer than its type allows.
  * These rules accept such records, and nothing else.
  */

@@ -224,7 +224,7 @@ final class HostedObject {
         renew();
     }
 
-    /** @param changed gets the first call that commit 58424897 executed in another way; null to stop that */
+    /** @param changed gets the first call that the epochs version executed in another way; null to stop that */
     void reportEarlierCalls(List<String> changed) {
         // The Toolbox of that release is kept as it was.
         earlierCalls =

@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method whose changes to plain fields stay if it throws, as they did in commit 58424897. The library's own objects of that release
+ * A method whose changes to plain fields stay if it throws, as they did in the epochs version. The library's own objects of that release
  * need this to replay its logs with the same results.
  */
 @Retention(RetentionPolicy.RUNTIME)

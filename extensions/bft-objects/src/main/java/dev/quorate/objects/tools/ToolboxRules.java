@@ -49,14 +49,14 @@ public final class ToolboxRules {
 
     /**
      * The default rules: no administrator, no reserved names, and {@link Quota#DEFAULT}. They are in force from the first call. Never
-     * use this on stores of commit 58424897: the calls in their logs would be refused.
+     * use this on stores of the epochs version (see docs/guides/earlier-versions.md): the calls in their logs would be refused.
      */
     public static ToolboxRules forNewCluster() {
         return new ToolboxRules(false, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
     }
 
     /**
-     * The same for a cluster that may have run the Toolbox of commit 58424897. Until the first call of a present {@link Toolbox},
+     * The same for a cluster that may have run the Toolbox of the epochs version. Until the first call of a present {@link Toolbox},
      * the replicas also execute that release's calls, to which no rules apply.
      */
     public static ToolboxRules forExistingCluster() {
