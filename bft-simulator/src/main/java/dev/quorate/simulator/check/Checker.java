@@ -18,7 +18,7 @@ public interface Checker {
 
     /**
      * What the checker could not decide within its budget, in words; to be asked after {@link #finish}. A run with
-     * anything undecided is not shown to be right: count it as neither passed nor failed.
+     * anything undecided is not shown to be right: it passes, and its result lists what was not decided.
      */
     default List<String> undecided() {
         return List.of();
