@@ -65,7 +65,13 @@ final class SimulationPropertiesTest {
     }
 
     @Property(tries = 5, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF, seed = "1")
-    void aSeedGivesTheSameRunEachTime(@ForAll("largeSeeds") long seed) {
+    @Tag("long")
+    void largeSeedsGiveTheSameRunEachTime(@ForAll("largeSeeds") long seed) {
+        aSeedGivesTheSameRunEachTime(seed);
+    }
+
+    @Property(tries = 2, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF, seed = "2")
+    void aSeedGivesTheSameRunEachTime(@ForAll("smallSeeds") long seed) {
         SimulationResult first = Simulation.ofRegisters().run(seed);
         SimulationResult second = Simulation.ofRegisters().run(seed);
 

@@ -38,6 +38,7 @@ class AwayDuringChangeTest {
     @Test
     @Tag("long")
     @Tag("long")
+    @Tag("long")
     void aReplicaComesBackThoughAnotherOneHasLeft() throws Exception {
         open(5);
         comesBack(4, false, change -> change.removeReplica(new ReplicaId(0)));

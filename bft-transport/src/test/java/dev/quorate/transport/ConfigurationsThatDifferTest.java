@@ -43,6 +43,7 @@ class ConfigurationsThatDifferTest {
     }
 
     @Test
+    @Tag("long")
     void foundersWithDifferentConfigurationsRefuseEachOther() {
         try (TestCluster cluster = TestCluster.of(Counter::new).manualStart().open()) {
             ClusterConfig other = cluster.config().withAdministrators(Administrators.NONE);

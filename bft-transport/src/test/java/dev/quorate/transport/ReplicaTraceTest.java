@@ -60,6 +60,7 @@ class ReplicaTraceTest {
     }
 
     @Test
+    @Tag("long")
     void aPageShowsMessagesExecutionsAndAViewChange(@TempDir Path dir) throws Exception {
         try (TestCluster cluster = TestCluster.of(Echo::new)
                 .limit(Limit.CHECKPOINT_INTERVAL, 2)

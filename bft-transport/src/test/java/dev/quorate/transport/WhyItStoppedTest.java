@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A program waits while its replica runs, and then asks why it has stopped. */
@@ -94,6 +95,7 @@ class WhyItStoppedTest {
 
     /** Its operator is about to correct the service, and has to know that the old operations run again. */
     @Test
+    @Tag("long")
     void aReplicaWhoseServiceFailsSaysThatItWillReplay() throws Exception {
         AtomicBoolean fails = new AtomicBoolean();
         Function<Operation, byte[]> results = operation -> {

@@ -11,6 +11,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The service on the map of docs/guides/embedding.md works. */
@@ -42,6 +43,7 @@ class BankTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaKeepsTheBankAcrossARestartAndAnswersFastReads() {
         try (TestCluster cluster =
                 TestCluster.of(Bank::new).replicas(1).fastReads(true).open()) {

@@ -54,7 +54,7 @@ class SurvivorsTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    @FirstCasesInGate
+    @Tag("long")
     void nothingAcknowledgedIsMissing(Protocol protocol) throws IOException {
         play(protocol, 0);
     }

@@ -8,6 +8,7 @@ import dev.quorate.usig.UsigDurability;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -32,7 +33,7 @@ final class CrashScenariosTest {
 
     @ParameterizedTest
     @EnumSource
-    @FirstCasesInGate
+    @Tag("long")
     void c3AtEveryOperation(Protocol protocol) {
         CrashScripts.c3AtEveryOperation(protocol, 1, Ending.KILLED, CoreFactory.PRODUCTION);
     }

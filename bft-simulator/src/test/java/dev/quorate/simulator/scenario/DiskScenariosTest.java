@@ -6,6 +6,7 @@ import dev.quorate.simulator.scenario.DiskScripts.Place;
 import dev.quorate.testing.FirstCasesInGate;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -42,7 +43,7 @@ final class DiskScenariosTest {
 
     @ParameterizedTest
     @MethodSource("places")
-    @FirstCasesInGate
+    @Tag("long")
     void d1DamagedEverywhere(Protocol protocol, Place place) {
         DiskScripts.d1DamagedEverywhere(protocol, place, CoreFactory.PRODUCTION);
     }

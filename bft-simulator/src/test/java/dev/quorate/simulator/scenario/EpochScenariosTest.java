@@ -20,6 +20,7 @@ import dev.quorate.testing.FirstCasesInGate;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -256,6 +257,7 @@ class EpochScenariosTest {
     }
 
     @Test
+    @Tag("long")
     void theCheckpointIntervalChanges() {
         execute(0, 2);
         change(ClusterChange.of(cluster.config(0))

@@ -6,6 +6,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.simulator.node.CoreFactory;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -45,6 +46,7 @@ final class MinBftScenariosTest {
 
     @Test
     @DisplayName("C7 more replicas than are tolerated have lost the counters of their USIGs")
+    @Tag("long")
     void c7TooManyWithoutCounters() {
         MinBftScripts.c7TooManyWithoutCounters(CoreFactory.PRODUCTION);
     }

@@ -80,6 +80,7 @@ class TestClusterTest {
     }
 
     @Test
+    @Tag("long")
     void onlyAnOrderlyStopTakesACheckpoint() {
         try (TestCluster cluster = counters().open()) {
             add(cluster, 1);
@@ -98,7 +99,7 @@ class TestClusterTest {
 
     @ParameterizedTest
     @EnumSource
-    @FirstCasesInGate
+    @Tag("long")
     void anUpgradeKeepsTheStateAndTheClients(Protocol protocol) {
         try (TestCluster cluster = counters().protocol(protocol).open()) {
             BftClient client = cluster.client(0);

@@ -363,6 +363,7 @@ class BadCallsTest {
     }
 
     @Test
+    @Tag("long")
     void anUnusedConstantStopsAnUpgradeAtItsFirstReplica() {
         try (TestCluster cluster =
                 TestCluster.of(() -> ObjectService.of(Log.class, Before::new)).open()) {

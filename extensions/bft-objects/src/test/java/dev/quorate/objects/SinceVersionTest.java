@@ -21,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a later version of a service adds leaves no trace in states and results before that version is in force. */
@@ -151,6 +152,7 @@ class SinceVersionTest {
     }
 
     @Test
+    @Tag("long")
     void aSimulationRunsTheNewestVersion() {
         ObjectSimulation.of(() -> withField().serviceVersions(1, 1))
                 .mild()

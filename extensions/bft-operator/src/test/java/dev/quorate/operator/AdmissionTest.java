@@ -91,6 +91,7 @@ class AdmissionTest {
     }
 
     @Test
+    @Tag("long")
     void theReplicasKeysSignForTheFirstAdministrator() throws IOException {
         try (TestCluster cluster = TestCluster.of(Nothing::new)
                 .replicas(1)

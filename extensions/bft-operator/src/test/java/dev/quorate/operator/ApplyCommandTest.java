@@ -48,6 +48,7 @@ class ApplyCommandTest {
 
     /** A wrong address would leave two of four, and no change could correct it. */
     @Test
+    @Tag("long")
     void aReplicaThatMovesDoesNotCountAsWorking() throws Exception {
         try (TestCluster cluster = TestCluster.of(Nothing::new).clients(1).open()) {
             ClusterFolder folder = cluster.folder();

@@ -88,6 +88,7 @@ class SeveralAdministratorsTest {
 
     /** Whoever is told that the file is in the way would delete the client's only key. */
     @Test
+    @Tag("long")
     void aSecondNewKeyKeepsTheOneInForce() throws IOException {
         Path key = second.clientKey(0);
         Path next = ClusterFolder.next(key);

@@ -124,6 +124,7 @@ class UsigCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aCardWithACopiedUsigGainsNothingFromItsOwnersAnswers() throws IOException {
         makeCardOfMallory(usigOfBeta());
         challengeAndAnswer();
@@ -156,6 +157,7 @@ class UsigCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aDeviceWithoutACertificateCannotBeChallenged() throws IOException {
         makeCardOfMallory(new Card.Usig(usigOfBeta().identity(), Map.of(), Bytes.EMPTY));
 

@@ -75,10 +75,10 @@ class EarlierReleasesTest {
     @ValueSource(
             strings = {
                 "4e7a5d6-pbft",
-                "4e7a5d6-minbft",
-                "58424897-pbft",
                 "58424897-minbft",
                 "3ca4e206-pbft",
+                "4e7a5d6-minbft",
+                "58424897-pbft",
                 "3ca4e206-minbft",
                 "4e7a5d6-minbft-long",
                 "4e7a5d6-minbft-rejoined",
@@ -91,7 +91,7 @@ class EarlierReleasesTest {
                 "c7b98b14-pbft-map",
                 "8af98cb2-minbft-level-2"
             })
-    @FirstCasesInGate(6)
+    @FirstCasesInGate(3)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
         KvFolder folder = unpack(release);
         Epoch stored = folder.config().epoch();
@@ -212,6 +212,7 @@ class EarlierReleasesTest {
 
     @ParameterizedTest
     @ValueSource(strings = "58424897-minbft")
+    @Tag("long")
     void theStoreMigratesAcrossRestarts(String release) throws Exception {
         KvFolder folder = unpack(release);
         folder.permitFill();

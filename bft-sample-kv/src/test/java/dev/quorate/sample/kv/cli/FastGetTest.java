@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class FastGetTest {
     }
 
     @Test
+    @Tag("long")
     void aGetSeesWhatHasCompleted() throws Exception {
         try (TestCluster cluster =
                         TestCluster.of(KeyValueStore::new).fastReads(true).open();

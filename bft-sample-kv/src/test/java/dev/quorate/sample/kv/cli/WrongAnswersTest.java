@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WrongAnswersTest {
@@ -47,6 +48,7 @@ class WrongAnswersTest {
     }
 
     @Test
+    @Tag("long")
     void aReplicaThatLiesOnlyToClientsIsNamed() throws Exception {
 
         Map<SequenceNumber, CountDownLatch> lies = new ConcurrentHashMap<>();

@@ -82,6 +82,7 @@ class HostileCallsTest {
 
     /** No call fails in any other way than by a refusal, and in the end everything can be freed. */
     @Test
+    @Tag("long")
     void theBooksBalance() throws Exception {
         Scene scene = Scene.quick(RULES);
         Toolbox administrator = scene.tools(0, "root");
