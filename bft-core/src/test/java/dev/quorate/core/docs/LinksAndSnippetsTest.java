@@ -16,6 +16,8 @@ class LinksAndSnippetsTest {
     private static final Pattern DEPENDENCY =
             Pattern.compile("<artifactId>(.*)</artifactId>\\s*<version>(.*)</version>");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
+    /** TutorialTest compiles and runs the code of this page itself. */
+    private static final Path TUTORIAL = Pages.ROOT.resolve("docs/tutorial.md");
 
     static List<Path> pages() {
         return Pages.all();
@@ -51,7 +53,7 @@ class LinksAndSnippetsTest {
         List<String> sources = Pages.sources("src/test/java").stream()
                 .map(source -> withoutSpace(Pages.read(source)))
                 .toList();
-        for (Path page : pages()) {
+        for (Path page : pages().stream().filter(each -> !each.equals(TUTORIAL)).toList()) {
             for (String snippet : Pages.blocks(Pages.read(page), "java")) {
                 assertThat(sources)
                         .as("%s shows code that is in no test: %s", page, snippet)
@@ -73,6 +75,10 @@ class LinksAndSnippetsTest {
                     DEPENDENCY.matcher(Pages.read(page)).results().toList()) {
                 if (dependency.group(1).equals("junit-jupiter")) {
                     assertThat(pom).contains("<junit.version>" + dependency.group(2) + "</junit.version>");
+                } else if (dependency.group(1).equals("slf4j-simple")) {
+                    assertThat(pom).contains("<slf4j.version>" + dependency.group(2) + "</slf4j.version>");
+                } else if (dependency.group(1).startsWith("maven-")) {
+                    assertThat(withoutSpace(pom)).contains(withoutSpace(dependency.group()));
                 } else {
                     assertThat(Pages.modules()).anyMatch(module -> module.endsWith(dependency.group(1)));
                     assertThat(pom).contains("<version>" + dependency.group(2) + "</version>");
