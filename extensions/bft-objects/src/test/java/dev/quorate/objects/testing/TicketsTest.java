@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,7 +37,6 @@ class TicketsTest {
             TestCluster.of(() -> ObjectService.of(Tickets.class, InOnes::new)).build();
 
     @Test
-    @Tag("long")
     void numbersContinueThroughFailuresAndAnUpgrade() {
         Tickets tickets = ObjectClient.of(Tickets.class, cluster.client(0));
         assertEquals(1, tickets.next());
