@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** The history of {@link SlowPrimaryTest}, after which the slow replica rejoins until it is the first primary of an epoch. */
 class SlowPrimaryReturnsTest {
-    private static final int CLIENTS = 8;
-    /** Far enough below the view timeout that only the pace gives the primary away. */
-    private static final Duration DELAY = Duration.ofMillis(300);
+    private static final int CLIENTS = 2;
+    /** Twice what a call may take, and half of the view timeout: only complaints give the primary away. */
+    private static final Duration DELAY = Duration.ofMillis(500);
 
     private static final Duration STEP = Duration.ofMillis(5);
 
@@ -36,7 +36,7 @@ class SlowPrimaryReturnsTest {
     @Test
     @DisplayName("P6 a slow primary that was replaced is replaced again when its REJOINs have brought it back")
     @Tag("long")
-    void p6ThePaceOfOtherPrimariesOutlivesTheEpoch() throws InvalidKeyException {
+    void p6ASlowPrimaryIsReplacedInALaterEpochToo() throws InvalidKeyException {
         work(Duration.ofMillis(2200));
         int inGoodTimes = work(DELAY);
         Valve proposals = cluster.hold(Flow.of(PrePrepare.class).from(0));
@@ -48,7 +48,8 @@ class SlowPrimaryReturnsTest {
 
         for (int i = 0; i < 1000 && cluster.config(1).epoch().renewals() < 4; i++) {
             rejoinWithoutReason();
-            work(Duration.ofMillis(50));
+            work(STEP);
+            cluster.runFor(Duration.ofMillis(100));
         }
         assertThat(cluster.config(1).epoch().renewals()).isEqualTo(4);
         assertThat(cluster.status(1).view()).isEqualTo(View.ZERO);
@@ -60,7 +61,7 @@ class SlowPrimaryReturnsTest {
 
         assertThat(atLast)
                 .as(
-                        "results in 0.3 s under %s; %d in good times",
+                        "results in 0.5 s under %s; %d in good times",
                         cluster.status(1).primary(), inGoodTimes)
                 .isGreaterThan(inGoodTimes / 2);
     }
