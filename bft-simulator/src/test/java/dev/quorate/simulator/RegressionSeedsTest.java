@@ -183,6 +183,16 @@ final class RegressionSeedsTest {
         requireSituation("primary orders a STARTS");
     }
 
+    /** The primary is down, and no client notices. The backups asked it for ever to order their starts. */
+    @Test
+    @Tag("long")
+    void overdueStartsKeepNoIdleClusterTalking() {
+        run(Simulation.ofRegisters().protocol(PBFT).manyChanges(), 317);
+
+        requireSituation("backup sends a STARTS because CHECKPOINTs are overdue");
+        requireSituation("idle cluster");
+    }
+
     /** Both other replicas are replaced while it is cut off. */
     @Test
     @Tag("long")
