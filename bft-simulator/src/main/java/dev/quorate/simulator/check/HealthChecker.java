@@ -8,6 +8,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.node.Places;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -57,7 +58,7 @@ public final class HealthChecker {
 
     private record Link(Peer from, Peer to) {}
 
-    private record Entry(int quorum, long atNanos) {}
+    private record Entry(ClusterConfig config, long atNanos) {}
 
     private final double slowestClock;
 
@@ -82,20 +83,21 @@ public final class HealthChecker {
 
     /** A replica begins an epoch. */
     public void entered(Peer replica, ClusterConfig config, long nowNanos) {
-        entries.computeIfAbsent(replica, first -> new ArrayDeque<>())
-                .push(new Entry(Quorums.of(config).q(), nowNanos));
+        entries.computeIfAbsent(replica, first -> new ArrayDeque<>()).push(new Entry(config, nowNanos));
     }
 
-    /** A verdict outlasts its epoch by a moment, so it may rest on the smaller quorum of an epoch that has just ended. */
-    private int smallestRecentQuorum(Report report, long nowNanos) {
-        int smallest = report.quorum();
-        for (Entry entry : entries.getOrDefault(report.self(), new ArrayDeque<>())) {
-            smallest = Math.min(smallest, entry.quorum());
-            if (entry.atNanos() < nowNanos - slowestClock * SLACK_NANOS) {
+    /** A verdict outlasts its epoch by a moment, so it may rest on a quorum of the members of an epoch that has just ended. */
+    private boolean hasHeardRecentQuorum(Peer self, Predicate<Peer> isHeard, long nowNanos) {
+        for (Entry entry : entries.getOrDefault(self, new ArrayDeque<>())) {
+            long heard = new Places(entry.config())
+                    .all().stream().filter(isHeard.or(self::equals)).count();
+            if (heard >= Quorums.of(entry.config()).q()) {
+                return true;
+            } else if (entry.atNanos() < nowNanos - slowestClock * SLACK_NANOS) {
                 break;
             }
         }
-        return smallest;
+        return false;
     }
 
     /** How long a report may be out of date, in virtual time. */
@@ -112,7 +114,9 @@ public final class HealthChecker {
                 heardAt.getOrDefault(new Link(peer, report.self()), Long.MIN_VALUE) >= nowNanos - toleranceNanos();
         long heard = report.othersAmong(isHeard);
         String tooFew = ", but has heard only " + heard + " voting peers within the grace period";
-        if (report.status().health().isReady() && heard + 1 < smallestRecentQuorum(report, nowNanos)) {
+        if (report.status().health().isReady()
+                && heard + 1 < report.quorum()
+                && !hasHeardRecentQuorum(report.self(), isHeard, nowNanos)) {
             return Optional.of(report.violated("is ready" + tooFew));
         } else if (ClusterHealth.mayStop(report.config(), report.status()) && heard < report.quorum()) {
             return Optional.of(report.violated("may stop" + tooFew));
