@@ -4,9 +4,8 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
+import dev.quorate.sample.kv.cli.local.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,15 +117,7 @@ record Turns(Path directory, int seconds, int rounds) {
     }
 
     /** Free addresses on the loopback interface. */
-    static List<String> addresses(int count) throws IOException {
-        if (count == 0) {
-            return new ArrayList<>();
-        }
-        // It stays open meanwhile, so that the ports differ.
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            List<String> all = addresses(count - 1);
-            all.add("127.0.0.1:" + free.getLocalPort());
-            return all;
-        }
+    static List<String> addresses(int count) {
+        return FreePorts.find(count).stream().map(port -> "127.0.0.1:" + port).toList();
     }
 }

@@ -8,11 +8,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 
-/**
- * Walks over a range of a {@link Tree}. It visits each node once, parents first, and none that begins at or beyond the end of the
- * range. It reads a large value only when that is taken. So the nodes that it has visited prove what it has returned.
- */
-final class Cursor implements Iterator<StateMap.Entry> {
+/** Walks over a range of a {@link Tree}, in either direction. It reads a large value only when that is taken. */
+abstract sealed class Cursor implements Iterator<StateMap.Entry> {
     /** A node on the current path, and its next entry. */
     private static final class Place {
         private final Node node;
@@ -25,48 +22,115 @@ final class Cursor implements Iterator<StateMap.Entry> {
     }
 
     private final Deque<Place> path = new ArrayDeque<>();
-    private final Bytes from;
-    private final Optional<Bytes> to;
     private final NodeSource source;
+    private final int step;
 
-    Cursor(Node root, Bytes from, Optional<Bytes> to, NodeSource source) {
-        this.from = from;
-        this.to = to;
+    private Cursor(NodeSource source, int step) {
         this.source = source;
-        enter(root);
+        this.step = step;
     }
 
-    private void enter(Node node) {
-        int floor = node.floor(from);
-        boolean isBefore =
-                floor < 0 || (node.level() == Node.LEAF && !node.key(floor).equals(from));
-        path.push(new Place(node, isBefore ? floor + 1 : floor));
+    /**
+     * Visits each node once, parents first, and none that begins at or beyond the end of the range. So the nodes that it has
+     * visited prove what it has returned.
+     */
+    static Cursor ascending(Node root, Bytes from, Optional<Bytes> to, NodeSource source) {
+        return new Ascending(from, to, source).enter(root);
+    }
+
+    static Cursor descending(Node root, Bytes from, Optional<Bytes> to, NodeSource source) {
+        return new Descending(from, to, source).enter(root);
+    }
+
+    /** The entry at which the walk through a node begins. It may be one beyond the node's ends. */
+    abstract int first(Node node);
+
+    /** Whether the walk has left the range when it comes to this entry. */
+    abstract boolean isBeyond(Node node, int entry);
+
+    final Cursor enter(Node node) {
+        path.push(new Place(node, first(node)));
+        return this;
     }
 
     @Override
-    public boolean hasNext() {
+    public final boolean hasNext() {
         while (!path.isEmpty()) {
             Place place = path.peek();
-            if (place.next == place.node.count()) {
+            if (place.next < 0 || place.next == place.node.count()) {
                 path.pop();
-            } else if (to.isPresent() && place.node.key(place.next).compareTo(to.get()) >= 0) {
+            } else if (isBeyond(place.node, place.next)) {
                 path.clear();
             } else if (place.node.level() == Node.LEAF) {
                 return true;
             } else {
-                enter(place.node.child(place.next++).follow(source));
+                enter(place.node.child(advance(place)).follow(source));
             }
         }
         return false;
     }
 
     @Override
-    public StateMap.Entry next() {
+    public final StateMap.Entry next() {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
         Place leaf = path.peek();
-        int entry = leaf.next++;
+        int entry = advance(leaf);
         return new StateMap.Entry(leaf.node.key(entry).compact(), leaf.node.value(entry, source));
+    }
+
+    private int advance(Place place) {
+        int entry = place.next;
+        place.next += step;
+        return entry;
+    }
+
+    private static final class Ascending extends Cursor {
+        private final Bytes from;
+        private final Optional<Bytes> to;
+
+        Ascending(Bytes from, Optional<Bytes> to, NodeSource source) {
+            super(source, 1);
+            this.from = from;
+            this.to = to;
+        }
+
+        @Override
+        int first(Node node) {
+            int floor = node.floor(from);
+            boolean isBefore =
+                    floor < 0 || (node.level() == Node.LEAF && !node.key(floor).equals(from));
+            return isBefore ? floor + 1 : floor;
+        }
+
+        @Override
+        boolean isBeyond(Node node, int entry) {
+            return to.isPresent() && node.key(entry).compareTo(to.get()) >= 0;
+        }
+    }
+
+    private static final class Descending extends Cursor {
+        private final Bytes from;
+        private final Optional<Bytes> to;
+
+        Descending(Bytes from, Optional<Bytes> to, NodeSource source) {
+            super(source, -1);
+            this.from = from;
+            this.to = to;
+        }
+
+        @Override
+        int first(Node node) {
+            int last = to.map(node::floor).orElse(node.count() - 1);
+            boolean isAtEnd = last >= 0 && to.isPresent() && node.key(last).equals(to.get());
+            return isAtEnd ? last - 1 : last;
+        }
+
+        /** A child that begins before the range may still reach into it. */
+        @Override
+        boolean isBeyond(Node node, int entry) {
+            return node.level() == Node.LEAF && node.key(entry).compareTo(from) < 0;
+        }
     }
 }

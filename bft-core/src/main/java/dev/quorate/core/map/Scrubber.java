@@ -1,8 +1,8 @@
 package dev.quorate.core.map;
 
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +29,7 @@ final class Scrubber {
         while (entries.hasNext()) {
             Bytes key = entries.next().key();
             if (bytes.get() - before >= STEP_BYTES) {
-                next = Bytes.wrap(Arrays.copyOf(key.unsafeArray(), key.length() + 1));
+                next = KeyRange.key(key).to().orElseThrow();
                 return;
             }
         }

@@ -77,12 +77,12 @@ public final class Tree {
 
     /** See {@link StateMap#range} and {@link Cursor}. */
     public Iterator<StateMap.Entry> range(Bytes from, Optional<Bytes> to) {
-        return root == null ? Collections.emptyIterator() : new Cursor(root.follow(source), from, to, source);
+        return root == null ? Collections.emptyIterator() : Cursor.ascending(root.follow(source), from, to, source);
     }
 
     /** See {@link StateMap#descending}. */
     Iterator<StateMap.Entry> descending(Bytes from, Optional<Bytes> to) {
-        return root == null ? Collections.emptyIterator() : new DescendingCursor(root.follow(source), from, to, source);
+        return root == null ? Collections.emptyIterator() : Cursor.descending(root.follow(source), from, to, source);
     }
 
     /** The caller checks the lengths of key and value. */

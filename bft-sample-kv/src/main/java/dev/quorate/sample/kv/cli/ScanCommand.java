@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv.cli;
 
+import dev.quorate.core.KeyRange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.KvClient;
@@ -8,7 +9,6 @@ import dev.quorate.sample.kv.KvResult.Page;
 import dev.quorate.sample.kv.ProvenRange;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -91,7 +91,7 @@ final class ScanCommand implements Callable<Integer> {
     /** The smallest key after those of a page. */
     private static Bytes after(Page page) {
         Bytes last = page.entries().get(page.entries().size() - 1).key();
-        return Bytes.wrap(Arrays.copyOf(last.toArray(), last.length() + 1));
+        return KeyRange.key(last).to().orElseThrow();
     }
 
     private int print(Page page) {

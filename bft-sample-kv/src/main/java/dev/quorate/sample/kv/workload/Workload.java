@@ -1,6 +1,7 @@
 package dev.quorate.sample.kv.workload;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvOperation;
@@ -15,7 +16,6 @@ import dev.quorate.sample.kv.KvResult.Value;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,7 +158,7 @@ public final class Workload implements AutoCloseable {
             return kv.compareAndSet(cas.key(), cas.expected(), cas.update()).thenApply(Applied::new);
         } else if (asRange) {
             Bytes key = key(operation);
-            return kv.readRange(key, Optional.of(Bytes.wrap(Arrays.copyOf(key.toArray(), key.length() + 1))), 1)
+            return kv.readRange(key, KeyRange.key(key).to(), 1)
                     .thenApply(page ->
                             new Value(page.entries().stream().findFirst().map(KvResult.Entry::value)));
         } else {

@@ -1,6 +1,7 @@
 package dev.quorate.sample.kv.cli.bench;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.crypto.Bytes;
@@ -13,7 +14,6 @@ import dev.quorate.sample.kv.KvOperation;
 import dev.quorate.sample.kv.KvOperation.Fill;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Locale;
@@ -124,7 +124,7 @@ record BenchState(int mib, int entryBytes, Optional<BenchMix> mix, BenchKeys key
 
     /** The key that follows an entry's. */
     static Bytes beside(Bytes key) {
-        return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), key.length() + 1));
+        return KeyRange.key(key).to().orElseThrow();
     }
 
     /** What the requests do, for a report. */
