@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param connectedReplicas the other replicas to which it has a channel, in the order of their ids
  * @param connectedClients how many clients are connected to it
  * @param rejectedMessages how many messages it has rejected since it started, excluding surplus messages
- * @param surplusMessages how many it dropped because it had them already, or had no room for them, as is normal after a
+ * @param surplusMessages how many it dropped because they were repeated, early, late or too many, as is normal after a
  *     loss, or under load
  * @param rejoining empty if it takes part. Otherwise it has lost its memory, only listens, and counts among the faulty
  *     ones, until a checkpoint at or above this is stable; 0 as long as its REJOIN has not been executed

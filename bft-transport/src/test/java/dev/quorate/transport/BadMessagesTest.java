@@ -284,13 +284,17 @@ class BadMessagesTest {
                                 new Effect.Report(new Notice.Rejected(RejectionReason.DUPLICATE, received.message())),
                                 new Effect.Report(
                                         new Notice.Rejected(RejectionReason.QUOTA_EXCEEDED, received.message())),
-                                new Effect.Report(new Notice.Rejected(RejectionReason.WRONG_VIEW, received.message())))
+                                new Effect.Report(new Notice.Rejected(RejectionReason.WRONG_VIEW, received.message())),
+                                new Effect.Report(
+                                        new Notice.Rejected(RejectionReason.OUT_OF_WINDOW, received.message())),
+                                new Effect.Report(new Notice.Rejected(RejectionReason.UNEXPECTED, received.message())),
+                                new Effect.Report(new Notice.Rejected(RejectionReason.CONFLICTING, received.message())))
                         : List.of()));
         try (TestPeer again = TestPeer.member(cluster, cluster.port(1), cluster.client(0), 1)) {
             again.send(request(1).frame());
-            eventually().until(() -> rejections(replica, RejectionReason.WRONG_VIEW) == 1);
+            eventually().until(() -> rejections(replica, RejectionReason.CONFLICTING) == 1);
             assertThat(replica.status().rejectedMessages()).isEqualTo(1);
-            assertThat(replica.status().surplusMessages()).isEqualTo(2);
+            assertThat(replica.status().surplusMessages()).isEqualTo(5);
         }
     }
 

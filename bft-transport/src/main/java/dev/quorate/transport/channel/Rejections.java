@@ -22,8 +22,13 @@ import org.slf4j.spi.LoggingEventBuilder;
 public final class Rejections {
     private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
 
-    private static final Set<RejectionReason> SURPLUS =
-            Set.of(RejectionReason.DUPLICATE, RejectionReason.QUOTA_EXCEEDED, RejectionReason.WRONG_EPOCH);
+    private static final Set<RejectionReason> SURPLUS = Set.of(
+            RejectionReason.DUPLICATE,
+            RejectionReason.QUOTA_EXCEEDED,
+            RejectionReason.WRONG_EPOCH,
+            RejectionReason.WRONG_VIEW,
+            RejectionReason.OUT_OF_WINDOW,
+            RejectionReason.UNEXPECTED);
 
     /** Lines of one kind; {@code replica} is empty for those that clients cause. */
     private record Kind(String message, Optional<Peer> replica) {}
@@ -108,7 +113,7 @@ public final class Rejections {
                 .log(left -> line.log(owner + " " + message + left, arguments));
     }
 
-    /** Of all, those that do not hint at anything wrong: known already, or more than there was room for. */
+    /** Of all, those that do not hint at anything wrong: known already, too early or too late, or more than there was room for. */
     public long surplus() {
         return surplus.sum();
     }

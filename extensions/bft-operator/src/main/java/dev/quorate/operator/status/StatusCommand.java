@@ -36,8 +36,8 @@ import picocli.CommandLine.Spec;
             "Show the health of the cluster, and where each replica stands.",
             "ordered, executed, stable: the highest sequence numbers that have a proposal, were executed, and are part "
                     + "of a stable checkpoint. pending: requests that wait. rejected: messages that should not have "
-                    + "come, since its start. surplus: messages that it had already, or had no room for: nothing to "
-                    + "worry about. levels, service: the versions that its code can run.",
+                    + "come, since its start. surplus: messages that it had already, had no room for, or that came "
+                    + "too early or too late: nothing to worry about. levels, service: the versions that its code can run.",
             "A replica is named as faulty if others have caught it lying within the last hour: it signed contradictions, or"
                     + " vouched for a wrong state or wrong results.",
             "The exit code is 1 if the cluster is unavailable: less than a quorum of its replicas is ready."

@@ -38,8 +38,8 @@ final class BenchStateOptions {
             names = "--workload",
             paramLabel = "NAME",
             description =
-                    "With --state. Run a workload of YCSB instead of the puts: a reads entries and replaces them in equal"
-                            + " shares, b reads 95%%, c only reads, and e reads ranges of up to 100 entries and adds 5%%."
+                    "With --state. Run a workload of YCSB instead of the puts. a: half reads, half updates. b: 95%% reads."
+                            + " c: only reads. e: 95%% reads of ranges of up to 100 entries, 5%% inserts."
                             + " Values have --entry bytes.")
     private BenchMix mix;
 
