@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallKey;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
@@ -51,6 +52,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * in RocksDB at replicas 0 and 1, and in journals at the others. The cluster of {@code 8af98cb2} was founded from cards at level 2,
  * had a limit changed instead of a restart, and was killed. The clusters of {@code 3ca4e206} are at level 2, with their entries in the
  * map. They were killed in the first epoch, with the last five to seven writes in the log only.
+ *
+ * <p>The clusters of {@code 4b9e4098} are at level 3, with a budget for calls, a quota and a revoked client. Their first and last writes
+ * had a key. They were killed five writes after {@code sample.backup} was taken.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -89,7 +93,9 @@ class EarlierReleasesTest {
                 "f9dd009b-pbft",
                 "f9dd009b-minbft-synced",
                 "c7b98b14-pbft-map",
-                "8af98cb2-minbft-level-2"
+                "8af98cb2-minbft-level-2",
+                "4b9e4098-pbft",
+                "4b9e4098-minbft"
             })
     @FirstCasesInGate(3)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
@@ -141,6 +147,30 @@ class EarlierReleasesTest {
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
             assertThat(await(kv.get(bytes("new")))).contains(bytes("at level 3"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4b9e4098-minbft", "4b9e4098-pbft"})
+    @FirstCasesInGate
+    void whatLevel3HasAddedIsThere(String release) throws Exception {
+        KvFolder folder = unpack(release);
+        Cli.Ended verified = Cli.run(
+                "verify-backup", directory.resolve("sample.backup").toString(), "--cluster", directory.toString());
+        assertThat(verified.exitCode()).as("%s", verified).isZero();
+        assertThat(folder.config().limits().get(Limit.QUOTA_MIB)).isEqualTo(64);
+        assertThat(folder.config().revokedClients()).hasToString("1");
+
+        start(folder);
+        try (KvClient kv = connect(folder)) {
+            requireAllThatWasWritten(kv);
+            assertThat(await(new CallKey("first").outcome(kv.bft())))
+                    .as("from the map")
+                    .isPresent();
+            KvClient repeating = new KvClient(new CallKey("last").on(kv.bft()));
+            assertThat(await(repeating.delete(bytes("key-3"))))
+                    .as("from the log")
+                    .isTrue();
         }
     }
 
