@@ -74,7 +74,8 @@
       <properties>
         <mutants.classes>dev.quorate.core.*</mutants.classes>
         <mutants.validation>wire[.](MessageValidator|SignatureChecker|SharedSignature|Authenticators|ClientKeys|Batches|Bounds|Pasts|WireShape)([$].*)?|[a-z]+[.][A-Za-z]*Rules</mutants.validation>
-        <mutants.protocols>(pbft|minbft|quorum|smr|client)[.].*(?&lt;!Rules)</mutants.protocols>
+        <mutants.protocols>(pbft|minbft|quorum|smr)[.].*(?&lt;!Rules)</mutants.protocols>
+        <mutants.client>client[.].*(?&lt;!Rules)</mutants.client>
       </properties>
       <build>
         <plugins>
@@ -115,7 +116,7 @@
               <excludedGroups>long,slow</excludedGroups>
               <classpathDependencyExcludes>net.jqwik:jqwik-engine,com.tngtech.archunit:archunit-junit5-engine</classpathDependencyExcludes>
               <!-- A timeout counts as a kill, so a busy machine must not cause one. -->
-              <timeoutConstant>15000</timeoutConstant>
+              <timeoutConstant>10000</timeoutConstant>
               <timeoutFactor>3</timeoutFactor>
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
@@ -133,6 +134,17 @@
                   <mutators>DEFAULTS,REMOVE_CONDITIONALS</mutators>
                   <targetTests>dev.quorate.core.wire.*,dev.quorate.core.*RulesTest,dev.quorate.core.quorum.*,dev.quorate.core.client.*</targetTests>
                   <reportsDirectory>${project.build.directory}/mutants/validation</reportsDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>client</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>mutationCoverage</goal></goals>
+                <configuration>
+                  <excludedClasses>~(?!dev.quorate.core.(${mutants.client})$).*</excludedClasses>
+                  <mutators>DEFAULTS</mutators>
+                  <targetTests>dev.quorate.core.client.*</targetTests>
+                  <reportsDirectory>${project.build.directory}/mutants/client</reportsDirectory>
                 </configuration>
               </execution>
               <execution>

@@ -50,7 +50,7 @@ class MutantsCheck {
 
     @BeforeAll
     static void readReports() throws Exception {
-        for (String run : List.of("validation", "protocols")) {
+        for (String run : List.of("validation", "client", "protocols")) {
             File report = new File("target/mutants/" + run + "/mutations.xml");
             if (report.exists()) {
                 NodeList all = DocumentBuilderFactory.newInstance()

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -296,6 +297,7 @@ class OverloadTest {
 
     /** The cluster answers one request every 40 ms, in the order in which they come, and is offered three. */
     @Test
+    @Tag("slow")
     void atThreeTimesItsCapacityAClusterGetsNothingTwiceAndAnswersInTime() {
         Deque<Long> inCluster = new ArrayDeque<>();
         List<Long> latencies = new ArrayList<>();

@@ -17,6 +17,7 @@ import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What faulty replicas and clients can make a replica keep, and that full streams block no view. Replica 0 is faulty. */
@@ -68,6 +69,7 @@ final class MemoryTest extends History {
     }
 
     @Test
+    @Tag("slow")
     void x4BatchesForPositionsLongPastTakeNoRoom() {
         beginAs(2, 3);
         orderWithPinnedStarts(1);

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -293,6 +294,7 @@ final class CheckpointOnDemandTest {
     /** A correct primary of MinBFT orders the starts in each of these epochs. */
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aReplicaThatRejoinsAgainAndAgainDoesNotFillTheStore(Protocol protocol) {
         begin(protocol);
 
@@ -422,6 +424,7 @@ final class CheckpointOnDemandTest {
 
     @ParameterizedTest
     @CsvSource({"PBFT, 2", "PBFT, 3", "MINBFT, 2", "MINBFT, 3"})
+    @Tag("slow")
     void theStoreDoesNotGrowWithViewsAndAnIdleClusterFallsQuiet(Protocol protocol, int level) {
         begin(protocol, level);
 

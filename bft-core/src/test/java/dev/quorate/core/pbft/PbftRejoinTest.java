@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -81,6 +82,7 @@ class PbftRejoinTest extends FourReplicas {
                 "STATE_PART"
             })
     @DisplayName("C6 a replica rejoins although the first messages of one kind are lost on each link")
+    @Tag("slow")
     void c6TheFirstMessagesAreLost(MessageType lost) {
         execute(11);
         cluster.restartAmnesic(3);

@@ -1,6 +1,7 @@
 package dev.quorate.core.wire;
 
 import static dev.quorate.core.wire.WireFixture.CLUSTER;
+import static dev.quorate.core.wire.WireFixture.CONFIG;
 import static dev.quorate.core.wire.WireFixture.MINBFT;
 import static dev.quorate.core.wire.WireFixture.fromReplica;
 import static dev.quorate.core.wire.WireFixture.replica;
@@ -11,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -157,5 +159,47 @@ class BatchOfReplicaTest {
 
         assertThat(WireFixture.rejected(validate(WireFixture.minPrepare(batch))))
                 .isEqualTo(RejectionReason.FORGED_REQUEST);
+    }
+
+    @Test
+    void theMarkerIsABatchFromLevel3On() {
+        Bytes marker = seal(new BatchBody(replica(0), new SequenceNumber(9), Batch.MARKER))
+                .frame();
+        MessageValidator atLevel2 = WireFixture.validator(CONFIG.withVersions(new Versions(2, 0)));
+        MessageValidator atLevel3 = WireFixture.validator(CONFIG.withVersions(new Versions(3, 0)));
+
+        assertThat(WireFixture.rejected(atLevel2.validate(marker, fromReplica(0))))
+                .isEqualTo(RejectionReason.MALFORMED);
+        for (Batch batch : List.of(Batch.MARKER, Batches.nullBatch())) {
+            BatchBody body = new BatchBody(replica(0), new SequenceNumber(9), batch);
+            assertThat(WireFixture.accepted(atLevel3.validate(seal(body).frame(), fromReplica(0))))
+                    .isEqualTo(body);
+        }
+    }
+
+    @Test
+    void theUisThatACheckpointQuotesAreNotVerifiedInAProof() {
+        Bytes stable = seal(new Stable(replica(0), starts(3, 4).message().certificate()))
+                .frame();
+
+        assertThat(validator.validate(stable, fromReplica(0))).isInstanceOf(Validation.Rejected.class);
+        assertThat(MessageValidator.forProofs(MINBFT, new MinBftRules(MINBFT)).validate(stable, fromReplica(0)))
+                .isInstanceOf(Validation.Accepted.class);
+    }
+
+    @Test
+    void theUisThatTheLastCheckpointOfAnEpochQuotesAreNotVerified() {
+        Checkpoint wrong =
+                starts(3, 4).message().certificate().checkpoints().get(0).message();
+        Checkpoint last = new Checkpoint(
+                wrong.replica(),
+                wrong.sequenceNumber(),
+                WireFixture.DIGEST,
+                wrong.streams(),
+                Optional.of(WireFixture.DIGEST));
+        MessageValidator withoutRules = WireFixture.validator(MINBFT).forOwnRecords(message -> Optional.empty());
+
+        assertThat(withoutRules.validate(seal(wrong).frame(), fromReplica(0))).isInstanceOf(Validation.Rejected.class);
+        assertThat(withoutRules.validate(seal(last).frame(), fromReplica(0))).isInstanceOf(Validation.Accepted.class);
     }
 }

@@ -36,6 +36,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Status;
+import dev.quorate.core.pbft.PbftRules;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
 import java.util.Collections;
@@ -295,10 +296,19 @@ class MessageValidatorTest {
         Envelope padded = new Envelope(
                 status.clusterId(), status.type(), 1, 0, Bytes.wrap(new byte[1000]), Bytes.EMPTY, Bytes.EMPTY);
         assertThat(rejected(frame(padded), fromReplica(1))).isEqualTo(RejectionReason.OVERSIZE);
+
+        MessageValidator ofRecords =
+                WireFixture.validator(WireFixture.CONFIG).forOwnRecords(new PbftRules(WireFixture.CONFIG));
+        assertThat(rejected(ofRecords.validate(frame(padded), fromReplica(1))))
+                .as("a record may have any size")
+                .isEqualTo(RejectionReason.MALFORMED);
     }
 
     @Test
     void onlyAClientsMessageFromAReplicaCountsAsForwarded() {
+        assertThat(isForwarded(REQUEST, fromReplica(2)))
+                .as("the replica has the client's number")
+                .isTrue();
         assertThat(isForwarded(REQUEST, fromReplica(3))).isTrue();
         assertThat(isForwarded(REQUEST, fromClient(2))).isFalse();
         assertThat(isForwarded(PREPARE, new Peer.OfReplica(PREPARE.replica()))).isFalse();

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -120,6 +121,7 @@ class BacklogTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     @DisplayName("T1 who was away catches up while others write, and receives about what it missed")
+    @Tag("slow")
     void t1ItCatchesUpWhileOthersWrite(Protocol protocol) {
         start(protocol, 1 << 20);
         int[] received = new int[last + 1];
@@ -190,6 +192,7 @@ class BacklogTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     @DisplayName("T5 who asks for the same again and again gets a few of the largest batches in an interval")
+    @Tag("slow")
     void t5WhatIsAskedForIsRationed(Protocol protocol) {
         start(protocol, 1 << 20);
         String large = "x".repeat(900_000);

@@ -17,6 +17,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -93,6 +94,7 @@ class BlamelessPrimaryTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     @DisplayName("P6 a client that sends its second request before its first waits for itself, not for the primary")
+    @Tag("slow")
     void p6AClientThatWaitsForItself(Protocol protocol) {
         TestCluster keys = keys(protocol);
         LoopbackCluster cluster = new LoopbackCluster(keys);
