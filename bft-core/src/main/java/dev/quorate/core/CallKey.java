@@ -40,7 +40,7 @@ public record CallKey(String text) {
     /**
      * What became of the first call with a key. Immutable.
      *
-     * @param method what {@link ReplicatedService#methodOf} has called it; empty unless it has returned
+     * @param method its name from {@link ReplicatedService#methodOf}; empty unless {@code kind} is {@link Kind#RETURNED}
      * @param time the agreed time at which it ran
      * @param value the result, or the reason of a refusal
      */

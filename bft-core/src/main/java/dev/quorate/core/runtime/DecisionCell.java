@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The cell with which a store is bound to a {@link Decision}: its replica takes no further part in that epoch, and vouches for no other
+ * The cell with which a store is bound to a {@link dev.quorate.core.Decision}: its replica takes no further part in that epoch, and vouches for no other
  * decision.
  *
  * @param epoch the code of the epoch that the decision ends

@@ -224,7 +224,8 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             case FRESH ->
                 setup.bootstrap() || setup.storage().isEmpty()
                         ? "its store is empty, but its USIG was used before"
-                        : "its store is empty: is its disk mounted? If it never ran before, stop it, delete the store, and start it with bootstrap";
+                        : "its store is empty. If its disk is not mounted, stop it and mount the disk. If the disk is lost, just wait."
+                                + " Only if it has never run: stop it, delete the store, and start it with bootstrap";
             case INTACT -> "the counter of its USIG was lost";
             case LOST -> "stored votes were lost";
             case REJOINING -> "its votes had been lost before this start";

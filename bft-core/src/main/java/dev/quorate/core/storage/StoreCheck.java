@@ -48,7 +48,7 @@ public final class StoreCheck {
             String state =
                     switch (condition) {
                         case FRESH -> "Nothing was ever kept here.";
-                        case INTACT -> "All records that were ever reported durable are there.";
+                        case INTACT -> "The store is intact: it has all records that were ever reported durable.";
                         case REJOINING -> "The replica was rejoining, and goes on with that when it is started.";
                         case LOST -> "The replica is amnesic: when it is started, it starts over and rejoins.";
                     };

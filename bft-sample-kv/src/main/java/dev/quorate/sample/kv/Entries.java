@@ -64,7 +64,10 @@ record Entries(StateMap map, long maxStoreBytes) {
                 stored.or(() -> map.get(LAST_REMOVAL)).map(KvLayout::writtenAt).orElse(SequenceNumber.ZERO));
     }
 
-    /** A page has not changed since its youngest entry was written, or the entry after it, or since the last removal of any key. */
+    /**
+     * A page with the position of its last change. That is the latest of: the writes of its entries, the write of the entry after it,
+     * and the last removal of any key.
+     */
     ReadResult read(Scan scan) {
         List<SequenceNumber> changes = new ArrayList<>();
         changes.add(map.get(LAST_REMOVAL).map(KvLayout::writtenAt).orElse(SequenceNumber.ZERO));
@@ -102,7 +105,7 @@ record Entries(StateMap map, long maxStoreBytes) {
         return put(cas.key(), cas.update(), at) ? new Applied(true) : FULL;
     }
 
-    /** @param seen gets the position at which each entry was written that the page depends on */
+    /** @param seen is told when each entry of the page was written, and the entry after it */
     private KvResult scan(Scan scan, Consumer<SequenceNumber> seen) {
         List<Entry> page = new ArrayList<>();
         long bytes = 0;

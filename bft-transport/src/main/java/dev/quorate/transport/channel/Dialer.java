@@ -305,8 +305,8 @@ public final class Dialer {
             saidUnreachable = true;
             log(
                     LOG.atInfo(),
-                    "cannot reach {} at {}:{} ({}); trying again until it can. If all replicas have moved or were replaced,"
-                            + " restart with the current cluster.yaml",
+                    "cannot reach {} at {}:{} ({}); trying again until it can. That is normal until it has started. If all"
+                            + " replicas have moved or were replaced, restart with the current cluster.yaml",
                     target.id(),
                     target.host(),
                     target.port(),

@@ -159,7 +159,7 @@ final class NoticeLog implements Consumer<Notice> {
             log(
                     Level.INFO,
                     notice,
-                    "learned that " + rejoin.replica() + " lost its memory, and rejoins at " + rejoin.sequenceNumber());
+                    "has executed the REJOIN of " + rejoin.replica() + ", at " + rejoin.sequenceNumber());
         } else if (notice instanceof Notice.Rejoined rejoined) {
             log(Level.INFO, notice, "rejoined: it votes again, from the checkpoint at " + rejoined.stable() + " on");
         } else if (notice instanceof Notice.TooManyRejoin tooMany) {

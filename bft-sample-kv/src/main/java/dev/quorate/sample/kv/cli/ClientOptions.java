@@ -76,8 +76,9 @@ final class ClientOptions {
     }
 
     private CliException noQuorum(InvocationException failure) {
-        return CliException.failure(Connections.noResult(timeout, failure) + "; check with: " + KvProgram.COMMAND
-                + " status " + Text.quote(key.path()));
+        return CliException.failure(
+                Connections.noResult(timeout, failure) + ". A write may still take effect; check with: "
+                        + KvProgram.COMMAND + " status " + Text.quote(key.path()));
     }
 
     /** A key or a value as it was typed. */

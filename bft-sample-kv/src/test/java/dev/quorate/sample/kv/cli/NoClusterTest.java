@@ -27,8 +27,9 @@ class NoClusterTest {
         Cli.Ended ended = Cli.run("put", folder.toString(), "a", "b", "--timeout", "0.5");
         assertThat(ended.exitCode()).isEqualTo(1);
         assertThat(ended.err())
-                .isEqualToIgnoringNewLines("kv: no result within 0.5 s: too few replicas answer; check with: "
-                        + KvProgram.COMMAND + " status " + folder);
+                .isEqualToIgnoringNewLines(
+                        "kv: no result within 0.5 s: too few replicas answer. A write may still take effect; check with: "
+                                + KvProgram.COMMAND + " status " + folder);
     }
 
     @Test

@@ -60,8 +60,9 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
         say("If the old cluster acknowledged later writes, they are lost.");
         if (position.isAfter(restore.checkpoint())) {
             ClusterConfig last = restore.oldConfig();
-            say("There are none if the cluster last had " + last.n() + " replicas, and the backups were read from "
-                    + StoppedStores.storesNeeded(last) + " intact stores of these.");
+            say("That is ruled out only if the cluster last had " + last.n()
+                    + " replicas, and the backups were read from at least " + StoppedStores.storesNeeded(last)
+                    + " of their stores, all intact.");
         }
     }
 

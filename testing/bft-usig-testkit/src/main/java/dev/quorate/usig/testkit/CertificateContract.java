@@ -163,7 +163,9 @@ public interface CertificateContract extends HasWorkbench {
         UsigContext context = bench().usig();
         UsigIdentity own = bench().open(context).identity();
         UsigIdentity other = new UsigIdentity(own.provider() + "-2", own.epoch(), own.key(), own.attestation());
-        assertThatThrownBy(() -> bench().verifier(context, other)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(
+                        () -> bench().verifier(context, other), "verifier must refuse the identity of another provider")
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -173,7 +175,10 @@ public interface CertificateContract extends HasWorkbench {
         byte[] attestation =
                 Arrays.copyOf(own.attestation().toArray(), own.attestation().length() + 16);
         UsigIdentity other = new UsigIdentity(own.provider(), own.epoch(), own.key(), Bytes.wrap(attestation));
-        assertThatThrownBy(() -> bench().verifier(context, other)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(
+                        () -> bench().verifier(context, other),
+                        "verifier must refuse an attestation that it cannot check")
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

@@ -85,7 +85,10 @@ public interface CounterContract extends HasWorkbench {
 
         assertThat(usig.lastConfirmed()).isEqualTo(confirmed);
         assertThat(usig.certificatesAfter(confirmed)).hasSize(last - confirmed);
-        assertThatThrownBy(() -> usig.certificatesAfter(confirmed - 1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(
+                        () -> usig.certificatesAfter(confirmed - 1),
+                        "certificatesAfter must refuse a counter below lastConfirmed()")
+                .isInstanceOf(IllegalArgumentException.class);
         assertThat(Workbench.create(usig, 1).get(0).ui().counter()).isEqualTo(last + 1);
     }
 
@@ -95,9 +98,14 @@ public interface CounterContract extends HasWorkbench {
         int last = Math.min(3, usig.maxUnconfirmed());
         Workbench.create(usig, last);
 
-        assertThatThrownBy(() -> usig.confirm(last + 1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> usig.certificatesAfter(last + 1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> usig.certificatesAfter(-1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> usig.confirm(last + 1), "confirm must refuse a counter above lastCounter()")
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(
+                        () -> usig.certificatesAfter(last + 1),
+                        "certificatesAfter must refuse a counter above lastCounter()")
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> usig.certificatesAfter(-1), "certificatesAfter must refuse a negative counter")
+                .isInstanceOf(IllegalArgumentException.class);
 
         assertThat(usig.certificatesAfter(0)).hasSize(last);
         assertThat(Workbench.create(usig, 1).get(0).ui().counter()).isEqualTo(last + 1);
@@ -111,7 +119,8 @@ public interface CounterContract extends HasWorkbench {
         assertThat(max).isPositive();
         assumeTrue(max <= bench().loop(10_000), "maxUnconfirmed() is more than a loop may make");
         List<IssuedUi> created = Workbench.create(usig, max);
-        assertThatThrownBy(() -> usig.createUi(message(0))).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> usig.createUi(message(0)), "createUi must refuse to exceed maxUnconfirmed()")
+                .isInstanceOf(IllegalStateException.class);
         assertThat(usig.lastCounter()).isEqualTo(max);
         assertSame(context, usig, usig.certificatesAfter(0), created);
         usig.confirm(1);
@@ -125,7 +134,8 @@ public interface CounterContract extends HasWorkbench {
         usig.confirm(1);
         usig.close();
         usig.close();
-        assertThatThrownBy(() -> usig.createUi(message(2))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> usig.createUi(message(2)), "createUi must fail after close()")
+                .isInstanceOf(IOException.class);
     }
 
     /**

@@ -81,7 +81,7 @@ public interface RestartContract extends HasWorkbench {
     default void aLogThatLostWhatWasNeverSyncedDecides() throws Exception {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
-        assumeTrue(usig.durability() == UsigDurability.LOG);
+        assumeTrue(usig.durability() == UsigDurability.LOG, "only for the durability LOG");
         Workbench.create(usig, 10);
         int synced = Math.max(7, Workbench.confirm(usig, 4));
         UsigContext after = bench().crash(context);
@@ -97,7 +97,7 @@ public interface RestartContract extends HasWorkbench {
     default void u3ACounterInALogDoesNotStartAgainWithoutTheLog() throws Exception {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
-        assumeTrue(usig.durability() == UsigDurability.LOG);
+        assumeTrue(usig.durability() == UsigDurability.LOG, "only for the durability LOG");
         Workbench.create(usig, 1);
         UsigContext after = bench().crash(context);
         assertNeedsNewEpoch(after, Optional.empty());
@@ -111,7 +111,7 @@ public interface RestartContract extends HasWorkbench {
     default void u4ALogThatKnowsAHigherCounterIsBelieved() throws Exception {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
-        assumeTrue(usig.durability() == UsigDurability.DURABLE);
+        assumeTrue(usig.durability() == UsigDurability.DURABLE, "only for the durability DURABLE");
         Workbench.create(usig, 5);
         long behind = Math.max(3, usig.lastConfirmed());
         long epoch = usig.identity().epoch();
@@ -160,7 +160,9 @@ public interface RestartContract extends HasWorkbench {
         Optional<KnownCounter> known = Workbench.known(usig);
         usig.close();
 
-        assertThatThrownBy(() -> bench().provider().renew(context, old.epoch()))
+        assertThatThrownBy(
+                        () -> bench().provider().renew(context, old.epoch()),
+                        "renew must refuse an epoch that is not higher")
                 .isInstanceOf(IllegalArgumentException.class);
         UsigIdentity promised = bench().provider().renew(context, old.epoch() + 3);
         Usig renewed = bench().open(context, known);
@@ -233,7 +235,7 @@ public interface RestartContract extends HasWorkbench {
     }
 
     private void assertNeedsNewEpoch(UsigContext context, Optional<KnownCounter> known) {
-        assertThatThrownBy(() -> bench().open(context, known))
+        assertThatThrownBy(() -> bench().open(context, known), "open must ask for a new epoch")
                 .isInstanceOfSatisfying(
                         UsigStateException.class,
                         e -> assertThat(e.needsNewEpoch()).as(e.getMessage()).isTrue());

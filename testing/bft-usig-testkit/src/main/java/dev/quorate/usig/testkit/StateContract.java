@@ -67,7 +67,9 @@ public interface StateContract extends HasWorkbench {
         Optional<KnownCounter> known = Workbench.known(usig);
         usig.close();
         bench().stop(context);
-        assertThatThrownBy(() -> bench().provider().init(context, before.epoch() + 1))
+        assertThatThrownBy(
+                        () -> bench().provider().init(context, before.epoch() + 1),
+                        "init must refuse to replace a USIG")
                 .isInstanceOfSatisfying(
                         UsigStateException.class, e -> assertThat(e.reason()).isEqualTo(Reason.ALREADY_INITIALISED));
         bench().start(context);
@@ -103,7 +105,7 @@ public interface StateContract extends HasWorkbench {
     }
 
     private static void assertInUse(org.assertj.core.api.ThrowableAssert.ThrowingCallable attempt) {
-        assertThatThrownBy(attempt)
+        assertThatThrownBy(attempt, "a USIG that is open must be refused with the reason IN_USE")
                 .isInstanceOfSatisfying(
                         UsigStateException.class, e -> assertThat(e.reason()).isEqualTo(Reason.IN_USE));
     }
@@ -113,9 +115,13 @@ public interface StateContract extends HasWorkbench {
         UsigContext context = bench().usig();
         UsigContext mistaken = new UsigContext(context.directory(), Map.of("no-such-setting", "1"));
         UsigProvider provider = bench().provider();
-        assertThatThrownBy(() -> provider.init(mistaken, 0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> provider.renew(mistaken, 9)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> bench().open(mistaken, Optional.empty()))
+        assertThatThrownBy(
+                        () -> provider.init(mistaken, 0),
+                        "init must first refuse unknown settings: see UsigContext.requireKnown")
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> provider.renew(mistaken, 9), "renew must first refuse unknown settings")
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> bench().open(mistaken, Optional.empty()), "open must first refuse unknown settings")
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("no-such-setting");
     }

@@ -114,7 +114,7 @@ record Bench(
                 .toList();
     }
 
-    /** The bytes that a request brings, if it is no read. */
+    /** The length of the value in each write. */
     int valueBytes() {
         return state.filter(some -> some.mix().isPresent())
                 .map(BenchState::entryBytes)
