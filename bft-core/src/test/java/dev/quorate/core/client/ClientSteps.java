@@ -13,6 +13,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.ClientMessage;
@@ -61,11 +62,11 @@ final class ClientSteps {
     private long session = SESSION;
 
     private ClientSteps(int replicas, boolean fastReads, ClientParts parts) {
-        this(replicas, fastReads, parts, MAX_OUTSTANDING);
+        this(replicas, fastReads, parts, MAX_OUTSTANDING, 1);
     }
 
-    private ClientSteps(int replicas, boolean fastReads, ClientParts parts, int maxOutstanding) {
-        cluster = TestCluster.of(
+    private ClientSteps(int replicas, boolean fastReads, ClientParts parts, int maxOutstanding, int level) {
+        TestCluster first = TestCluster.of(
                 Protocol.PBFT,
                 replicas,
                 4,
@@ -74,6 +75,7 @@ final class ClientSteps {
                         .with(Limit.CLIENT_RETRY, 100)
                         .with(Limit.CLIENT_TIMEOUT, 10_000),
                 fastReads);
+        cluster = first.in(first.config().withVersions(new Versions(level, 0)));
         client = new ClientProtocol(cluster.config(), SELF, SESSION, cluster.clientSealer(2), parts);
     }
 
@@ -98,7 +100,7 @@ final class ClientSteps {
 
     /** Four replicas, and a session that may have 64 requests outstanding. */
     static ClientSteps withManyOutstanding() {
-        return new ClientSteps(4, false, new ClientParts(), 64).opened();
+        return new ClientSteps(4, false, new ClientParts(), 64, 1).opened();
     }
 
     /** Four replicas, of which none has said yet that it may use its session. */
@@ -113,6 +115,11 @@ final class ClientSteps {
     /** Four replicas, of which three have to agree about a fast read. */
     static ClientSteps withFastReads() {
         return withFastReads(new ClientParts());
+    }
+
+    /** The same at the level that repeats a slow read. */
+    static ClientSteps withRepeatedReads() {
+        return new ClientSteps(4, true, new ClientParts(), MAX_OUTSTANDING, 3).opened();
     }
 
     /** The same, with a client that counts by these rules. */

@@ -137,6 +137,49 @@ class FastReadTest {
     }
 
     @Test
+    void fromLevel3OnAReadThatTooFewHaveAnsweredIsRepeatedUntilItsDeadline() {
+        ClientSteps repeating = ClientSteps.withRepeatedReads();
+        repeating.reads(11, "get").whatever().repliesToRead(0, 1, 20, "new").repliesToRead(1, 1, 20, "new");
+
+        repeating
+                .waits(9_999)
+                .readTimerFires(1)
+                .sendsReadToAll(1, "get")
+                .startsReadTimer(1, 100)
+                .nothingElse();
+        repeating
+                .waits(1)
+                .readTimerFires(1)
+                .stopsReadTimer(1)
+                .sends(0, 1, "get")
+                .nothingElse();
+    }
+
+    @Test
+    void aReadThatEnoughHaveAnsweredIsNotRepeated() {
+        ClientSteps repeating = ClientSteps.withRepeatedReads();
+        repeating.reads(11, "get").whatever().repliesToRead(0, 1, 20, "new").repliesToRead(1, 1, 20, "new");
+
+        repeating
+                .repliesToRead(2, 1, 10, "old")
+                .readTimerFires(1)
+                .stopsReadTimer(1)
+                .sends(0, 1, "get")
+                .nothingElse();
+    }
+
+    @Test
+    void oneReadAtATimeTriesTheFastWayAfterTwoFailuresButNotAfterOne() {
+        client.reads(11, "get").whatever().readTimerFires(1).whatever();
+        client.reads(12, "get").sendsReadToAll(2, "get").whatever();
+        client.reads(13, "get").sendsReadToAll(3, "get").whatever();
+        client.readTimerFires(2).whatever().reads(14, "skipped").whatever();
+
+        assertThat(ClientSteps.messagesIn(client.reads(15, "get").take(), Read.class))
+                .isEmpty();
+    }
+
+    @Test
     void aReadThatCannotSucceedAnyMoreIsOrderedAtOnce() {
         client.reads(11, "get").whatever();
         client.repliesToRead(0, 1, 1, "a").nothingElse();

@@ -64,6 +64,14 @@ class LargeResultTest {
         client.invokes(15, "c").whatever().repliesByDigest(1, 5, "large");
 
         client.repliesByDigest(2, 5, "large").sends(1, 5, "c").nothingElse();
+
+        client.replies(0, 5, "large").whatever();
+        for (int number = 6; number <= 8; number++) {
+            client.invokes(10 + number, "b").whatever();
+            client.replies(1, number, "small").replies(2, number, "small").whatever();
+        }
+        client.invokes(19, "d").whatever().repliesByDigest(1, 9, "large");
+        client.repliesByDigest(2, 9, "large").nothingElse();
     }
 
     /** Otherwise all replicas would send each large result over a slow link. But one replica alone must not set that time. */

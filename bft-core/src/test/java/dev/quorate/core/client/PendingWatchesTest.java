@@ -20,8 +20,10 @@ import dev.quorate.core.message.WatchReply.Report;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a client believes about a watch, and what it sends. The watch has the ticket 1, and begins after position 10. */
@@ -37,6 +39,9 @@ class PendingWatchesTest {
     private final List<String> sent = new ArrayList<>();
 
     private final List<ClientEffect> outcomes = new ArrayList<>();
+
+    /** The timers of watch 1 that run. */
+    private final Set<ClientTimer.Kind> timers = EnumSet.noneOf(ClientTimer.Kind.class);
 
     private void open(Protocol protocol, int replicas, boolean fastReads) {
         cluster = TestCluster.of(protocol, replicas, 1, Limits.defaults(), fastReads);
@@ -179,7 +184,7 @@ class PendingWatchesTest {
     @Test
     void aShortWaitDoesNotHideAGap() {
         open(Protocol.MINBFT, 3, false);
-        on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH_END, 1)));
+        fires(ClientTimer.Kind.WATCH_END);
         reports(0, 10, 50);
         reports(1, 50, 50);
         retries(2);
@@ -190,7 +195,7 @@ class PendingWatchesTest {
     void theEndOfTheWaitBringsThePositionUpToDate() {
         openPbft();
         List.of(0, 1, 2).forEach(replica -> reports(replica, 10, 11));
-        on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH_END, 1)));
+        fires(ClientTimer.Kind.WATCH_END);
         assertThat(sent).containsExactly("POLL 11 to all");
         List.of(0, 1, 2).forEach(replica -> reports(replica, 11, 40));
         assertThat(outcomes).containsExactly(told(40));
@@ -199,7 +204,7 @@ class PendingWatchesTest {
     @Test
     void theWaitEndsEvenIfNobodyAnswers() {
         openPbft();
-        on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH_END, 1)));
+        fires(ClientTimer.Kind.WATCH_END);
         retries(1);
         assertThat(outcomes).containsExactly(told(10));
     }
@@ -266,6 +271,85 @@ class PendingWatchesTest {
         assertThat(outcomes).containsExactly(told(12, large));
     }
 
+    @Test
+    void aPollAsksTheQuietOnesAgainIfAnotherHasReportedAChange() {
+        openPbft();
+        fires(ClientTimer.Kind.WATCH_END);
+        reports(0, 10, 20);
+        reports(0, 10, 20);
+        reports(1, 10, 20);
+        assertThat(timers).containsExactlyInAnyOrder(ClientTimer.Kind.WATCH);
+        reports(2, 10, 22, change(22, 1));
+        assertThat(timers).contains(ClientTimer.Kind.WATCH_HEDGE);
+
+        fires(ClientTimer.Kind.WATCH_HEDGE);
+        assertThat(sent).containsExactly("POLL 20 to 0", "POLL 20 to 1");
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void aPollEndsWithoutAChangeThatOnlyOneReplicaKnows() {
+        openPbft();
+        fires(ClientTimer.Kind.WATCH_END);
+        reports(3, 10, 22, change(22, 1));
+        List.of(0, 1, 2).forEach(replica -> reports(replica, 10, 20));
+        assertThat(outcomes).isEmpty();
+
+        fires(ClientTimer.Kind.WATCH_HEDGE);
+        assertThat(outcomes).containsExactly(told(20));
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void aWatchThatEndsLeavesNoTimerAndIgnoresLateEvents() {
+        openPbft();
+        assertThat(timers).containsExactlyInAnyOrder(ClientTimer.Kind.WATCH, ClientTimer.Kind.WATCH_END);
+        fires(ClientTimer.Kind.WATCH_END);
+        List.of(0, 1).forEach(replica -> reports(replica, 10, 11));
+        reports(2, 10, 12, change(12, 1));
+        reports(1, 10, 12, change(12, 1));
+        assertThat(timers).isEmpty();
+
+        List.of(ClientTimer.Kind.WATCH, ClientTimer.Kind.WATCH_HEDGE).forEach(this::fires);
+        assertThat(outcomes).containsExactly(told(12, change(12, 1)));
+
+        watch(1);
+        on(new ClientEvent.CancelWatch(1));
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void refusalsOfAnEarlierEpochDoNotCount() {
+        openPbft();
+        List.of(0, 1).forEach(replica -> answers(replica, NO));
+        on(new ClientEvent.EpochBegan(cluster.config(), cluster.clientSealer(0)));
+        answers(2, NO);
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void theReasonOfARefusalNeedsAWitness() {
+        openPbft();
+        answers(0, new WatchReply.Refusal(Bytes.EMPTY));
+        List.of(1, 2).forEach(replica -> answers(replica, NO));
+        assertThat(outcomes).containsExactly(new ClientEffect.Complete(1, Result.refused(NO.reason())));
+    }
+
+    @Test
+    void reportsForAnotherSessionDoNotCount() {
+        openPbft();
+        reports(0, 10, 12, change(12, 1));
+        Report same = new Report(at(10), List.of(change(12, 1)), at(12), at(12));
+        WatchReply reply = new WatchReply(new ReplicaId(1), new RequestId(SELF, 8, 1), same);
+        on(new ClientEvent.WatchReplyReceived(cluster.replicaSealer(1).seal(reply)));
+        assertThat(outcomes).isEmpty();
+    }
+
+    private void fires(ClientTimer.Kind kind) {
+        timers.remove(kind);
+        on(new ClientEvent.TimerFired(new ClientTimer(kind, 1)));
+    }
+
     private void watch(long ticket) {
         on(new ClientEvent.Watch(ticket, RANGE, Optional.of(at(10)), Duration.ofHours(1)));
     }
@@ -285,7 +369,7 @@ class PendingWatchesTest {
 
     private void retries(int count) {
         for (int i = 0; i < count; i++) {
-            on(new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH, 1)));
+            fires(ClientTimer.Kind.WATCH);
         }
     }
 
@@ -298,6 +382,11 @@ class PendingWatchesTest {
             } else if (effect instanceof ClientEffect.SendToAll send
                     && send.message().message() instanceof Watch watch) {
                 sent.add(watch.kind() + " " + watch.after().value() + " to all");
+            } else if (effect instanceof ClientEffect.StartTimer start
+                    && start.timer().number() == 1) {
+                timers.add(start.timer().kind());
+            } else if (effect instanceof ClientEffect.StopTimer stop) {
+                timers.remove(stop.timer().kind());
             } else if (effect instanceof ClientEffect.Watched
                     || effect instanceof ClientEffect.Complete
                     || effect instanceof ClientEffect.Fail) {
