@@ -60,8 +60,8 @@ class ReleaseTest {
         Files.createDirectory(dir.resolve("gpg"));
         try {
             run("gpg", "--batch", "--passphrase", "", "--quick-generate-key", "Release test", "ed25519", "sign", "1d");
-            // The build that runs this test has checked the sources already.
-            run((COMMAND + " -Dunchecked -Dmaven.test.skip").split(" "));
+            // The build that runs this test has compiled the tests already.
+            run((COMMAND + " -Dmaven.test.skip").split(" "));
 
             Path folder = dir.resolve("project/target/release");
             Map<String, List<Path>> artifacts = Programs.filesIn(folder).stream()

@@ -256,6 +256,8 @@ class RestoreBordersTest {
                     .filteredOn(line -> line.startsWith("SHA-256"))
                     .hasSize(7);
 
+            // A new process may take longer to start than the timeout above.
+            old.change(change -> change.limit(Limit.CLIENT_TIMEOUT, (int) Patience.LIMIT.toMillis()));
             Process backup = Cli.start("backup", at("old"), "-");
             piped = backup.getInputStream().readAllBytes();
             assertThat(backup.waitFor()).isZero();
