@@ -10,7 +10,6 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
@@ -53,8 +52,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     static void serve(Channel channel, Routes routes, Guard guard, Capacity capacity) {
         Connection connection = new Connection(channel, routes, guard, capacity);
-        // The decoder bounds the request line and the headers.
-        channel.pipeline().addLast(new HttpRequestDecoder(), new HttpResponseEncoder(), connection);
+        channel.pipeline().addLast(new RequestDecoder(), new HttpResponseEncoder(), connection);
         capacity.accept(connection);
         connection.awaitCaller();
         ignore(channel.closeFuture().addListener(closed -> connection.release()));
@@ -157,7 +155,8 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
                 if (isBroken) {
                     throw new Problem(
                             Problem.Kind.INVALID_REQUEST,
-                            "This is not valid HTTP, or its URL exceeds 4 KiB, or its headers 8 KiB");
+                            "This is not valid HTTP, or its URL exceeds 4 KiB, or its headers 8 KiB or "
+                                    + RequestDecoder.MAX_HEADERS + " lines");
                 } else if (message instanceof HttpContent content) {
                     append(content);
                 } else {

@@ -131,6 +131,14 @@ class ConnectionTest {
     }
 
     @Test
+    void theHeadersOfEachRequestAreCountedApart() {
+        EmbeddedChannel channel = connect();
+        for (int i = 0; i < RequestDecoder.MAX_HEADERS; i++) {
+            assertThat(send(channel, BALANCE)).startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
     void aPipelinedRequestIsNotRun() {
         EmbeddedChannel channel = connect();
         send(channel, WRITE + WRITE);
