@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Watches and proves the entries of one collection. */
@@ -132,18 +133,20 @@ final class CollectionRoutes<K, V> {
         // A watch that resumes asks, too: a refusal then has a status of its own.
         return request.when(collection.now(client, keys), now -> {
             SequenceNumber start = resumed.orElse(now);
-            Events events = new Events(request, collection.watch(client, keys, start, WAIT));
+            Events events = new Events(request.executor(), collection.watch(client, keys, start, WAIT));
             return events.part("id: " + start.value() + "\nevent: start\ndata: []\n\n");
         });
     }
 
     /** One stream. An event has all changes up to its id, so a caller can resume after any event. */
     private final class Events {
-        private final Route.Request request;
+        /** Not the whole request: its body no longer counts towards the limit once the stream has begun. */
+        private final Executor executor;
+
         private final Supplier<CompletableFuture<Watchable.Told<K, V>>> watch;
 
-        Events(Route.Request request, Supplier<CompletableFuture<Watchable.Told<K, V>>> watch) {
-            this.request = request;
+        Events(Executor executor, Supplier<CompletableFuture<Watchable.Told<K, V>>> watch) {
+            this.executor = executor;
             this.watch = watch;
         }
 
@@ -153,7 +156,7 @@ final class CollectionRoutes<K, V> {
 
         private CompletableFuture<Route.Reply> next() {
             CompletableFuture<Watchable.Told<K, V>> told = watch.get();
-            return Watchable.cancelling(told, told.handleAsync(this::event, request.executor()));
+            return Watchable.cancelling(told, told.handleAsync(this::event, executor));
         }
 
         private Route.Reply event(Watchable.Told<K, V> told, Throwable failure) {

@@ -35,4 +35,18 @@ class HeldMemoryTest {
             assertThat(usedBytes() - before).isLessThan(HELD_BYTES);
         }
     }
+
+    @Test
+    void aWatchDoesNotKeepTheBodyOfItsRequest() throws IOException {
+        String body = " ".repeat(2 << 20);
+        String headers = Loopback.TOKEN + "Content-Length: " + body.length() + "\r\n";
+        try (Loopback gateway = new Loopback(new ScriptedClient(), Bank.class)) {
+            long before = usedBytes();
+            for (int i = 0; i < 24; i++) {
+                assertThat(Loopback.status(gateway.send("GET /Bank/balances/watch", headers, body)))
+                        .isEqualTo(200);
+            }
+            assertThat(usedBytes() - before).isLessThan(HELD_BYTES);
+        }
+    }
 }
