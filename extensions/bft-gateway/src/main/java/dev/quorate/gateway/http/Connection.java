@@ -251,6 +251,11 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
         void fail(Problem problem) {
             byte[] text = isAnswered ? Responses.event(problem) : problem.toJson();
+            if (!capacity.hasRoom(text.length, heldBytes)) {
+                // Only a declared exception can be large, and its call was undone.
+                fail(new Problem(Problem.Kind.OVERLOADED, FULL));
+                return;
+            }
             HttpResponseStatus status =
                     HttpResponseStatus.valueOf(problem.kind().status());
             isLast |= !isReceived;

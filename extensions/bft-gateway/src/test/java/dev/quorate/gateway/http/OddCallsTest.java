@@ -6,12 +6,29 @@ import dev.quorate.core.CallRules;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectService;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Unusual requests and answers, over sockets. */
 class OddCallsTest {
     /** What the replicas run. */
     public interface Shop {
+        final class SoldOutException extends Exception {
+            private static final long serialVersionUID = 1;
+
+            @SuppressWarnings("serial") // It travels without Java's serialization.
+            final Map<String, String> offers;
+
+            SoldOutException(Map<String, String> offers) {
+                this.offers = offers;
+            }
+        }
+
+        default void order(String item, int letters) throws SoldOutException {
+            throw new SoldOutException(Collections.singletonMap(item, "a".repeat(letters)));
+        }
+
         default void open() {}
     }
 
@@ -31,6 +48,15 @@ class OddCallsTest {
             assertThat(Loopback.status(
                             gateway.send("POST /Shop/open", chunked, "0\r\n" + "a:\r\n".repeat(100) + "\r\n")))
                     .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void aLargeExceptionNeedsRoomLikeAnyAnswer() throws IOException {
+        try (Loopback full = new Loopback(client, Shop.class, new Capacity(3, 1, 1000, 0))) {
+            assertThat(full.post("/Shop/order", "{'item':'tea','letters':1}")).contains("'offers':{'tea':'a'}");
+            assertThat(full.post("/Shop/order", "{'item':'tea','letters':" + Capacity.SMALL_BYTES + "}"))
+                    .startsWith("HTTP/1.1 429");
         }
     }
 }
