@@ -250,7 +250,13 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         }
 
         void fail(Problem problem) {
-            byte[] text = isAnswered ? Responses.event(problem) : problem.toJson();
+            byte[] text;
+            try {
+                text = isAnswered ? Responses.event(problem) : problem.toJson();
+            } catch (RuntimeException e) {
+                fail(Problem.of(e)); // The fields of a declared exception may have no JSON.
+                return;
+            }
             if (!capacity.hasRoom(text.length, heldBytes)) {
                 // Only a declared exception can be large, and its call was undone.
                 fail(new Problem(Problem.Kind.OVERLOADED, FULL));

@@ -59,4 +59,12 @@ class OddCallsTest {
                     .startsWith("HTTP/1.1 429");
         }
     }
+
+    @Test
+    void anExceptionWithoutJsonStillGetsAnAnswer() throws IOException {
+        try (Loopback gateway = new Loopback(client, Shop.class)) {
+            assertThat(gateway.post("/Shop/order", "{'item':null,'letters':1}"))
+                    .contains("gateway-failed", "a map has the key null");
+        }
+    }
 }
