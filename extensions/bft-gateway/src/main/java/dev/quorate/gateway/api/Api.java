@@ -1,5 +1,6 @@
 package dev.quorate.gateway.api;
 
+import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.RemoteMethod;
@@ -98,6 +99,26 @@ public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> co
                 remote.resultType(),
                 remote.exceptions(),
                 remote::encode,
-                remote::decode);
+                answer -> decode(remote, answer));
+    }
+
+    /**
+     * The class of an exception does not tell whether the call has taken effect: reading a result may fail with a class that the method
+     * declares, and reading an exception with one that it does not. The answer's first byte tells whether the method threw.
+     */
+    private static Object decode(RemoteMethod remote, byte[] answer) throws Exception {
+        try {
+            return remote.decode(answer);
+        } catch (Exception e) {
+            if (answer.length == 0 || answer[0] == 0) {
+                throw CallRoute.unreadable(e);
+            } else if (e instanceof InvocationException || remote.exceptions().containsKey(e.getClass())) {
+                throw e;
+            }
+            throw new Problem(
+                    Problem.Kind.REFUSED,
+                    "The method threw an exception that the gateway cannot read (" + e.getMessage()
+                            + "). Give the gateway the interface that the replicas have");
+        }
     }
 }

@@ -96,10 +96,15 @@ final class CallRoute {
                 String detail = Objects.toString(e.getMessage(), e.getClass().getSimpleName());
                 throw new Problem(Problem.Kind.EXCEPTION, detail, Optional.of(out -> exceptions.write(e, out)));
             }
-            throw new Problem(
-                    Problem.Kind.NO_RESULT,
-                    "The call has run, but the gateway cannot read its result (" + e.getMessage()
-                            + "). Give the gateway the interface that the replicas have");
+            throw unreadable(e);
         }
+    }
+
+    /** The method has returned, but reading its result has failed. */
+    static Problem unreadable(Exception why) {
+        return new Problem(
+                Problem.Kind.NO_RESULT,
+                "The call has run, but the gateway cannot read its result (" + why.getMessage()
+                        + "). Give the gateway the interface that the replicas have");
     }
 }

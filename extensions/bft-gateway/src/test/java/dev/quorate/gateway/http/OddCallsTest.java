@@ -14,6 +14,20 @@ import org.junit.jupiter.api.Test;
 class OddCallsTest {
     /** What the replicas run. */
     public interface Shop {
+        enum Color {
+            RED,
+            BLUE
+        }
+
+        final class StainException extends Exception {
+            private static final long serialVersionUID = 1;
+            final Color color;
+
+            StainException(Color color) {
+                this.color = color;
+            }
+        }
+
         final class SoldOutException extends Exception {
             private static final long serialVersionUID = 1;
 
@@ -27,6 +41,14 @@ class OddCallsTest {
 
         default void order(String item, int letters) throws SoldOutException {
             throw new SoldOutException(Collections.singletonMap(item, "a".repeat(letters)));
+        }
+
+        default Color paint() throws IllegalArgumentException {
+            return Color.BLUE;
+        }
+
+        default void spill() throws StainException {
+            throw new StainException(Color.BLUE);
         }
 
         default void open() {}
@@ -65,6 +87,20 @@ class OddCallsTest {
         try (Loopback gateway = new Loopback(client, Shop.class)) {
             assertThat(gateway.post("/Shop/order", "{'item':null,'letters':1}"))
                     .contains("gateway-failed", "a map has the key null");
+        }
+    }
+
+    @Test
+    void aResultThatCannotBeReadIsNotTakenForADeclaredException() throws IOException {
+        try (Loopback gateway = new Loopback(client, Earlier.Shop.class)) {
+            assertThat(gateway.post("/Shop/paint", "")).contains("'status':502,'outcome':'executed'", "BLUE");
+        }
+    }
+
+    @Test
+    void anExceptionThatCannotBeReadIsStillARefusal() throws IOException {
+        try (Loopback gateway = new Loopback(client, Earlier.Shop.class)) {
+            assertThat(gateway.post("/Shop/spill", "")).contains("'status':409,'outcome':'refused'", "BLUE");
         }
     }
 }
