@@ -121,7 +121,7 @@ final class Composites {
                         require(
                                 value != null || !(all instanceof SortedSet || all instanceof Deque),
                                 "no null among the elements");
-                        require(all.add(value), "each element only once");
+                        require(comparing(() -> all.add(value)), "each element only once");
                     }
                     return all;
                 },
@@ -132,6 +132,15 @@ final class Composites {
                     }
                     out.writeEndArray();
                 });
+    }
+
+    /** The application's {@code compareTo} may fail on what a caller has sent, such as a record with a null. */
+    private static <T> T comparing(Supplier<T> insertion) {
+        try {
+            return insertion.get();
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException("expected values that can be compared, but got " + e, e);
+        }
     }
 
     /** A map whose keys are strings. */
@@ -164,8 +173,9 @@ final class Composites {
                             for (Object each : (List<?>) entries) {
                                 Object[] entry = (Object[]) each;
                                 require(entry != null && entry[0] != null, "a key in each entry");
-                                require(!map.containsKey(entry[0]), "each key only once");
-                                map.put(entry[0], entry[1]);
+                                int size = map.size();
+                                var unused = comparing(() -> map.put(entry[0], entry[1]));
+                                require(map.size() > size, "each key only once");
                             }
                             return map;
                         },

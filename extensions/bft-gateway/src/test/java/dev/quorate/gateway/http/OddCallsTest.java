@@ -8,6 +8,7 @@ import dev.quorate.objects.ObjectService;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Unusual requests and answers, over sockets. */
@@ -25,6 +26,13 @@ class OddCallsTest {
 
             StainException(Color color) {
                 this.color = color;
+            }
+        }
+
+        record Item(String name) implements Comparable<Item> {
+            @Override
+            public int compareTo(Item other) {
+                return name.compareTo(other.name);
             }
         }
 
@@ -50,6 +58,8 @@ class OddCallsTest {
         default void spill() throws StainException {
             throw new StainException(Color.BLUE);
         }
+
+        default void stock(Set<Item> items, Map<Item, Integer> prices) {}
 
         default void open() {}
     }
@@ -101,6 +111,16 @@ class OddCallsTest {
     void anExceptionThatCannotBeReadIsStillARefusal() throws IOException {
         try (Loopback gateway = new Loopback(client, Earlier.Shop.class)) {
             assertThat(gateway.post("/Shop/spill", "")).contains("'status':409,'outcome':'refused'", "BLUE");
+        }
+    }
+
+    @Test
+    void keysThatCannotBeComparedAreTheCallersMistake() throws IOException {
+        try (Loopback gateway = new Loopback(client, Shop.class)) {
+            assertThat(gateway.post("/Shop/stock", "{'items':[{'name':null}],'prices':[]}"))
+                    .contains("'status':400", "/items: ");
+            assertThat(gateway.post("/Shop/stock", "{'items':[],'prices':[{'key':{'name':null},'value':1}]}"))
+                    .contains("'status':400", "/prices: ");
         }
     }
 }
