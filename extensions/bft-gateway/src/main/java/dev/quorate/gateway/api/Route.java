@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  *
  * @param verb its HTTP method
  * @param operation its description in OpenAPI
+ * @param queryNames the parameters that this description allows in the query
  * @param handler throws only before it has sent anything to the cluster. Cancelling its future withdraws what still waits
  */
 public record Route(
@@ -21,7 +22,18 @@ public record Route(
         String path,
         boolean isWatch,
         ObjectNode operation,
+        List<String> queryNames,
         Function<Request, CompletableFuture<Reply>> handler) {
+    /** @param operation has all its parameters already */
+    Route(
+            String verb,
+            String path,
+            boolean isWatch,
+            ObjectNode operation,
+            Function<Request, CompletableFuture<Reply>> handler) {
+        this(verb, path, isWatch, operation, List.copyOf(OpenApi.queryOf(operation)), handler);
+    }
+
     /**
      * A request that has arrived in full.
      *
@@ -69,9 +81,9 @@ public record Route(
         try {
             // A misspelled parameter would otherwise select all keys.
             for (String name : request.query().keySet()) {
-                if (!OpenApi.queryOf(operation).contains(name)) {
+                if (!queryNames.contains(name)) {
                     throw new IllegalArgumentException(
-                            "Remove '" + name + "' from the query. This path takes " + OpenApi.queryOf(operation));
+                            "Remove '" + name + "' from the query. This path takes " + queryNames);
                 }
             }
             return handler.apply(request);
