@@ -128,7 +128,8 @@ final class OrderedStarts {
 
     /**
      * Sends a certificate in this replica's own name, because a faulty replica may have hidden it from the primary. Streams grow
-     * only while batches are ordered, so other time does not count, and an idle cluster repeats nothing.
+     * only while batches are ordered, so other time does not count, and an idle cluster repeats nothing. But a backup that
+     * asks for another view goes on repeating: its complaint ends only when the starts move.
      */
     private void await(StableCertificate oldest, boolean hasMoved) {
         boolean isNew = !oldest.equals(awaited);
@@ -138,7 +139,7 @@ final class OrderedStarts {
         } else if (hasMoved) {
             ticks++;
         }
-        if ((isNew || hasMoved) && repeating.isDue(isNew)) {
+        if ((isNew || hasMoved || parts.synchronizer.suspectsAlone()) && repeating.isDue(isNew)) {
             parts.effects.add(new Effect.Broadcast(seal(oldest)));
         }
         parts.judge.onWaited(ticks, "the starts of the streams");
