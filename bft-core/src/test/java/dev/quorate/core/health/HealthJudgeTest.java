@@ -170,6 +170,17 @@ class HealthJudgeTest {
     }
 
     @Test
+    void aRemovedMemberDoesNotCountInTheNextEpoch() {
+        ClusterConfig five = TestCluster.pbft(5).config();
+        judge.enter(five);
+        peersReport(0, 0);
+
+        judge.enter(ClusterChange.of(five).removeReplica(id(1)).next());
+
+        assertThat(healthAt(0)).isNotEqualTo(READY);
+    }
+
+    @Test
     void aVerdictOfTheLastEpochNamesThePeersByTheirNewIds() {
         ClusterConfig five = TestCluster.pbft(5).config();
         ClusterConfig four = ClusterChange.of(five).removeReplica(id(1)).next();
