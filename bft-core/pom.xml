@@ -116,11 +116,12 @@
               <excludedGroups>long,slow</excludedGroups>
               <classpathDependencyExcludes>net.jqwik:jqwik-engine,com.tngtech.archunit:archunit-junit5-engine</classpathDependencyExcludes>
               <!-- A timeout counts as a kill, so a busy machine must not cause one. -->
-              <timeoutConstant>10000</timeoutConstant>
+              <timeoutConstant>8000</timeoutConstant>
               <timeoutFactor>3</timeoutFactor>
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
-              <argLine>-ea -Xmx600m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m ${test.jvmArguments}</argLine>
+              <!-- The optimising compiler makes the tests three times as fast, and is done sooner if it inlines less. -->
+              <argLine>-ea -Xmx600m -XX:+UseSerialGC -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80 ${test.jvmArguments}</argLine>
               <outputFormats>XML,HTML</outputFormats>
               <verbosity>NO_SPINNER</verbosity>
             </configuration>
