@@ -61,6 +61,11 @@ public final class RemoteMethod {
         return signature.call(arguments);
     }
 
+    /** Whether the cluster's answer holds a declared exception, so that the call was undone. It need not be one that {@link #decode} can read. */
+    public boolean hasThrown(byte[] answer) {
+        return Signature.isThrown(answer);
+    }
+
     /**
      * The result in the cluster's answer; null if the method returns nothing.
      *

@@ -202,6 +202,11 @@ final class Signature {
         });
     }
 
+    /** Whether an answer holds an exception: it begins with that flag. */
+    static boolean isThrown(byte[] answer) {
+        return answer.length > 0 && answer[0] != 0;
+    }
+
     /** What the caller gets: the result, null if there is none, or the exception that the object threw. */
     Object answer(byte[] bytes) throws Exception {
         Codec.Source in = new Codec.Source(CodedInputStream.newInstance(bytes), false);

@@ -104,13 +104,13 @@ public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> co
 
     /**
      * The class of an exception does not tell whether the call has taken effect: reading a result may fail with a class that the method
-     * declares, and reading an exception with one that it does not. The answer's first byte tells whether the method threw.
+     * declares, and reading an exception with one that it does not.
      */
     private static Object decode(RemoteMethod remote, byte[] answer) throws Exception {
         try {
             return remote.decode(answer);
         } catch (Exception e) {
-            if (answer.length == 0 || answer[0] == 0) {
+            if (!remote.hasThrown(answer)) {
                 throw CallRoute.unreadable(e);
             } else if (e instanceof InvocationException || remote.exceptions().containsKey(e.getClass())) {
                 throw e;
