@@ -23,6 +23,10 @@ import dev.quorate.transport.channel.SpareFiles;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,6 +34,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -94,6 +101,37 @@ class BadPeersTest {
                     .frame());
             eventually().until(() -> protocol.messages().size() == before + 1);
         }
+    }
+
+    /** As a client does whose handshake has timed out while the replica was busy. */
+    @Test
+    void aPeerThatCancelsItsHandshakeIsNotTakenForAStranger() throws Exception {
+        SSLEngine tls = SSLContext.getDefault().createSSLEngine();
+        tls.setUseClientMode(true);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
+            sendPending(tls, socket);
+            InputStream in = socket.getInputStream();
+            ByteBuffer serverHello =
+                    ByteBuffer.allocate(tls.getSession().getPacketBufferSize()).put(in.readNBytes(5));
+            serverHello.put(in.readNBytes(serverHello.getShort(3))).flip();
+            tls.unwrap(serverHello, ByteBuffer.allocate(serverHello.capacity()));
+            tls.getDelegatedTask().run();
+
+            tls.closeOutbound();
+            sendPending(tls, socket);
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+
+        assertUndisturbed();
+        assertThat(rejections(replica, RejectionReason.UNKNOWN_SENDER)).isZero();
+    }
+
+    private static void sendPending(SSLEngine tls, Socket socket) throws IOException {
+        do {
+            ByteBuffer record = ByteBuffer.allocate(tls.getSession().getPacketBufferSize());
+            tls.wrap(ByteBuffer.allocate(0), record);
+            socket.getOutputStream().write(record.array(), 0, record.position());
+        } while (tls.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP);
     }
 
     @ParameterizedTest(name = "length {0}")

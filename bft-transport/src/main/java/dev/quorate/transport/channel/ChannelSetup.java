@@ -138,7 +138,7 @@ public record ChannelSetup(
         return certificateOf(channel).flatMap(members::formerKey);
     }
 
-    private static Optional<Certificate> certificateOf(Channel channel) {
+    static Optional<Certificate> certificateOf(Channel channel) {
         try {
             SslHandler tls = channel.pipeline().get(SslHandler.class);
             return Optional.of(tls.engine().getSession().getPeerCertificates()[0]);

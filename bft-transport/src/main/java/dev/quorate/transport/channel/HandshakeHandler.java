@@ -68,7 +68,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SslHandshakeCompletionEvent tls) {
-            if (tls.isSuccess()) {
+            // Netty also reports success if the peer has cancelled the handshake before it showed its key.
+            if (tls.isSuccess() && ChannelSetup.certificateOf(ctx.channel()).isPresent()) {
                 secure = true;
                 identify(ctx);
             } else {
