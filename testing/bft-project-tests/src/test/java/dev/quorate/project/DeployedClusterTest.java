@@ -64,7 +64,7 @@ class DeployedClusterTest {
             rotateKey(host);
         }
         assertThat(compose.run("client", "12A", "bob")).endsWith("12A is taken");
-        compose.run("operator", "status", "/data");
+        compose.run("operator", "status", "/data", "--healthy", "--timeout", "120");
         hosts.get(3).restart(); // The fingerprint with which it joined stays valid.
         if (protocol.equals("minbft")) { // PBFT cannot spare one of four.
             remove(hosts.get(2));
