@@ -115,13 +115,13 @@
               <!-- A survivor runs every test that reaches it, so only fast tests take part, and no properties. -->
               <excludedGroups>long,slow</excludedGroups>
               <classpathDependencyExcludes>net.jqwik:jqwik-engine,com.tngtech.archunit:archunit-junit5-engine</classpathDependencyExcludes>
-              <!-- A timeout counts as a kill, so a busy machine must not cause one. -->
-              <timeoutConstant>8000</timeoutConstant>
-              <timeoutFactor>3</timeoutFactor>
+              <!-- A timeout counts as a kill, so each mutant needs a core to itself. -->
+              <timeoutConstant>5000</timeoutConstant>
+              <timeoutFactor>2</timeoutFactor>
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
-              <!-- The optimising compiler makes the tests three times as fast, and is done sooner if it inlines less. -->
-              <argLine>-ea -Xmx600m -XX:+UseSerialGC -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80 ${test.jvmArguments}</argLine>
+              <!-- Each mutant discards compiled code, so the optimising compiler would cost more than it saves. -->
+              <argLine>-ea -Xmx600m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m ${test.jvmArguments}</argLine>
               <outputFormats>XML,HTML</outputFormats>
               <verbosity>NO_SPINNER</verbosity>
             </configuration>
