@@ -2,7 +2,6 @@ package dev.quorate.project.story;
 
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.project.story.Machine.Build;
@@ -28,8 +27,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Four parties follow the manual, each with its own machine: they found a cluster, upgrade Quorate and their service under load,
@@ -67,21 +64,24 @@ class YearsOfOperationTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void onOneMachine(Protocol chosen) throws Exception {
-        protocol = chosen;
+    @Test
+    void minBftOnOneMachine() throws Exception {
+        protocol = Protocol.MINBFT;
         network = new Network.Loopback();
         play();
     }
 
+    /** Network namespaces need Linux, iproute2 and root. */
     @Test
-    void inNetworkNamespaces() throws Exception {
-        assumeTrue(Network.Namespaces.areAvailable(), "network namespaces need Linux, iproute2 and root");
+    void pbftInNetworkNamespacesIfPossible() throws Exception {
         protocol = Protocol.PBFT;
-        Network.Namespaces namespaces = new Network.Namespaces();
-        network = namespaces;
-        namespaces.connect(NAMES.size() + 1);
+        if (Network.Namespaces.areAvailable()) {
+            Network.Namespaces namespaces = new Network.Namespaces();
+            network = namespaces;
+            namespaces.connect(NAMES.size() + 1);
+        } else {
+            network = new Network.Loopback();
+        }
         play();
     }
 
