@@ -8,10 +8,14 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.MinAccept;
+import dev.quorate.core.message.MinBegin;
+import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.Signed;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -25,6 +29,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +96,60 @@ final class OrderingPartsTest extends StreamParts {
         ordering.onPrepare(prepare(0, 7));
 
         assertThat(ordering.proposed(FIRST)).isEqualTo(seq(3));
+    }
+
+    @Test
+    void aViewStartsAtItsBeginningThoughALaterCheckpointIsStable() {
+        stable(4);
+
+        assertThat(ordering.proposed(FIRST)).isEqualTo(seq(0));
+    }
+
+    /** The stream of replica 0 holds more ignored messages than another replica could read. */
+    private void overfillAStream() {
+        Verified<MinPast> ignored = next(new MinPast(id(0), Bytes.wrap(new byte[64 << 10])));
+        repeat(300, () -> streams.of(id(0)).room.addIgnored(ignored));
+    }
+
+    private Beginning firstBeginning() {
+        return new Beginning(FIRST, seq(0), List.of(batch(1).digest()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void aNewPrimaryPassesOverWhatIsCommittedUnlessAStreamIsOverfull(boolean isOverfull, long passed) {
+        parts.synchronizer.resume(FIRST, false);
+        Verified<MinPrepare> prepare = prepare(0, 1);
+        ordering.onPrepare(prepare);
+        ordering.onCommit(commit(2, prepare));
+        if (isOverfull) {
+            overfillAStream();
+        }
+
+        ordering.skipCommitted(firstBeginning());
+
+        assertThat(ordering.proposed(FIRST)).isEqualTo(seq(passed));
+    }
+
+    @Test
+    void aNewPrimaryThatCanNeitherPassOverAStablePositionNorProposeItGivesUpItsView() {
+        ViewChanges viewChanges = new ViewChanges(parts, rules, log);
+        viewChanges.set(streams, ordering, null);
+        start();
+        parts.synchronizer.resume(FIRST, false);
+        accept(leave(1, 1));
+        List<Signed<MinAccept>> accepts = IntStream.of(0, 2)
+                .mapToObj(from -> Unsigned.quoted(
+                        new MinAccept(id(from), FIRST, firstBeginning().digest())))
+                .toList();
+        viewChanges.onBegin(next(new MinBegin(id(0), firstBeginning(), accepts)));
+        overfillAStream();
+        assertThat(step(viewChanges::proceed).effects()).isEmpty();
+
+        stable(4);
+
+        assertThat(step(viewChanges::proceed).sent(ReplicaMessage.class))
+                .containsExactly(new ReqViewChange(SELF, new View(2)));
     }
 
     @Test

@@ -345,6 +345,23 @@ final class StreamsStepsTest extends StreamParts {
     }
 
     @Test
+    void u4AnOwnMessageThatIsHandledLateDoesNotDisplaceTheNewest() {
+        start();
+        Verified<MinViewChange> late = leave(1, 1);
+        leave(1, 2);
+        Verified<MinViewChange> newest = leave(1, 3);
+        streams.recover(newest);
+        streams.endRecovery();
+
+        accept(late);
+
+        assertThat(handled).containsExactly(late);
+        streams.startFrom(starts(4, History.from(1, 4, 1)), false);
+        stable(4);
+        assertThat(step(streams::persistAgain).effects()).containsExactly(kept(20, newest));
+    }
+
+    @Test
     void c6TheNextEpochGetsNoStreamOfAReplacedUsig() {
         start();
         List.of(past(0), past(2)).forEach(streams::accept);

@@ -114,6 +114,27 @@ class FastReadsTest {
     }
 
     @Test
+    void fromLevel3OnAReadThatIsUnderWayIsADuplicate() {
+        Steps newest = Steps.atNewestLevel(1, LIMITS);
+        newest.on(read(0, 1)).reads(id(0, 1), "get").nothingElse();
+
+        newest.on(read(0, 1)).rejects(RejectionReason.DUPLICATE).nothingElse();
+    }
+
+    @Test
+    void fromLevel3OnTheLatest1024ReadsDoNotRunAgain() {
+        Steps newest = Steps.atNewestLevel(1, LIMITS);
+        for (long number = 1; number <= 1025; number++) {
+            newest.on(read(0, number)).whatever();
+            newest.on(new Event.ReadDone(id(0, number), seq(0), Result.ok(bytes("v"))))
+                    .whatever();
+        }
+
+        newest.on(read(0, 2)).answersRead(cannotRead(id(0, 2))).nothingElse();
+        newest.on(read(0, 1)).reads(id(0, 1), "get").nothingElse();
+    }
+
+    @Test
     void readsAreRefusedUnlessTheConfigurationAllowsThem() {
         Steps.backup(1).on(read(0, 1)).rejects(RejectionReason.NOT_PERMITTED).nothingElse();
     }

@@ -383,6 +383,28 @@ class NormalCaseTest {
     }
 
     @Test
+    void p9AMarkerNeedsNoRoom() {
+        Limits limits = Limits.defaults()
+                .with(Limit.MAX_OPERATION_BYTES, 30_000)
+                .with(Limit.MAX_BATCH_BYTES, 1)
+                .with(Limit.MAX_BATCH_REQUESTS, 1)
+                .with(Limit.WINDOW_BYTES, 1 << 20);
+        Steps backup = Steps.atNewestLevel(1, limits);
+        int around = batch(backup.request(0, 1, "a".repeat(30_000))).encoded().length() - 30_000;
+        int room = (int) (limits.sectionBytes() + Footprint.of(limits.maxProposalBytes()));
+        int count = room / 30_000 + 1;
+        // Together, these batches fill the room to the last byte.
+        for (int i = 0; i < count; i++) {
+            Batch large = batch(backup.request(0, 1, "a".repeat((room + i) / count - around)));
+            assertThat(backup.on(prePrepare(0, i + 1, large)).sent(Prepare.class))
+                    .hasSize(1);
+        }
+
+        assertThat(backup.on(prePrepare(0, count + 1, Batch.MARKER)).sent(Prepare.class))
+                .containsExactly(prepare(1, 0, count + 1, Batch.MARKER));
+    }
+
+    @Test
     void x4WhileTheServiceIsAWindowOfBytesBehindAProposalIsJudgedLater() {
         Steps backup = Steps.predicting(1, Limits.defaults().with(Limit.WINDOW_BYTES, 1 << 20));
         Batch large = batch(backup.request(0, 1, "a".repeat(1 << 19)));

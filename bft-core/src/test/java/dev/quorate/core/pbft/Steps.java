@@ -10,6 +10,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
@@ -93,6 +94,12 @@ final class Steps {
     /** A replica of a cluster with fast reads. */
     static Steps withFastReads(int id, Limits limits) {
         return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits, true), false);
+    }
+
+    /** The same at the newest level. */
+    static Steps atNewestLevel(int id, Limits limits) {
+        TestCluster first = TestCluster.of(Protocol.PBFT, 4, 4, limits, true);
+        return new Steps(id, first.in(first.config().withVersions(Versions.newest())), false);
     }
 
     static Steps primary() {

@@ -297,6 +297,17 @@ class ViewChangeStepsTest {
     }
 
     @Test
+    void aPrimaryProposesARequestAgainThatWasLostWithItsEarlierView() {
+        Steps primary = Steps.replica(0, SMALL);
+        assertThat(primary.on(primary.request(0, 1, "a")).sent(PrePrepare.class))
+                .containsExactly(prePrepare(0, 1, batch));
+
+        primary.after(viewChange(1, 4));
+
+        assertThat(primary.on(viewChange(3, 4)).sent(PrePrepare.class)).containsExactly(prePrepare(4, 1, batch));
+    }
+
+    @Test
     void aNewPrimaryGetsTheFullTimeForARejoin() {
         backup.after(new Rejoin(new ReplicaId(3), 1, 0, ROOT.toBytes(), Bytes.EMPTY))
                 .afterTicks(9)

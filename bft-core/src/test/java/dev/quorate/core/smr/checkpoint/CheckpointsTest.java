@@ -208,6 +208,18 @@ class CheckpointsTest extends TestParts {
     }
 
     @Test
+    void g2AfterARepairNoSnapshotOfTheDamagedMapIsAwaited() {
+        checkpoints.begin(seq(4), Bookkeeping.of(Bytes.EMPTY));
+        checkpoints.onDamaged("a node is missing");
+        stabilises(4);
+        checkpoints.adopt(checkpoints.certificate(), right);
+
+        checkpoints.adopted();
+
+        assertThat(checkpoints.isWriting()).isFalse();
+    }
+
+    @Test
     void g2AStateThatWasOnlyFetchedExcusesNoVote() {
         votes(1, 8, right);
         stabilises(4);

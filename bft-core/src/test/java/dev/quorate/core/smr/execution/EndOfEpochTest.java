@@ -12,8 +12,13 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Result.Outcome;
+import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.smr.state.TestImages;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -151,5 +156,63 @@ class EndOfEpochTest {
 
         assertThat(result.outcome()).isEqualTo(Outcome.REFUSED);
         assertThat(result.value().length()).isEqualTo(8);
+    }
+
+    @Test
+    void fromLevel2OnARefusalHasNoReason() {
+        Replicated epoch = new Replicated(keys, keys.config().withVersions(new Versions(2, 0)));
+
+        assertThat(epoch.end.execute(Bytes.EMPTY, new SequenceNumber(1))).isEqualTo(Result.refused(Bytes.EMPTY));
+    }
+
+    // --- versions of the service
+
+    /** An epoch that ends at 4, with a change from version 1 of the service to version 2. */
+    private Replicated raisingTheServiceVersion() {
+        ClusterConfig config = keys.config().withVersions(new Versions(3, 1));
+        SignedChange signed = SignedChange.of(
+                config,
+                ClusterChange.of(config).raiseServiceVersion().next(),
+                List.of(keys.replica(0), keys.replica(1), keys.replica(2)));
+        Replicated epoch = new Replicated(keys, config);
+        assertThat(epoch.end.execute(signed.encode(), new SequenceNumber(2)).outcome())
+                .isEqualTo(Outcome.OK);
+        return epoch;
+    }
+
+    @Test
+    void theServiceMigratesOnlyAfterTheLastBatchOfTheEpoch() {
+        EpochEnd end = raisingTheServiceVersion().end;
+
+        assertThat(end.migrationAt(new SequenceNumber(3))).isEmpty();
+        assertThat(end.migrationAt(new SequenceNumber(4))).hasValue(2);
+    }
+
+    @Test
+    void aChangeThatKeepsTheServiceVersionNeedsNoMigration() {
+        assertThat(change(first, 2)).isEqualTo(Outcome.OK);
+
+        assertThat(first.end.migrationAt(new SequenceNumber(4))).isEmpty();
+    }
+
+    @Test
+    void theLastStateOfAnEpochHasTheNewServiceVersionEvenForAReplicaThatMissedTheChange() {
+        Replicated epoch = raisingTheServiceVersion();
+        StateImage last =
+                TestImages.of(Bookkeeping.of(epoch.encoded(), new SessionTable(epoch.config.limits())), Bytes.EMPTY);
+
+        assertThat(new Replicated(keys, epoch.config).end.serviceVersionOf(new SequenceNumber(4), last))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void afterAFailedMigrationTheEpochEndsAtTheSamePositionWithTheOldConfiguration() {
+        Replicated epoch = raisingTheServiceVersion();
+
+        epoch.end.giveUpChange();
+
+        assertEndsAt(4, epoch);
+        assertThat(epoch.next().config.versions()).isEqualTo(epoch.config.versions());
+        assertThat(epoch.renewal().nonces()).isEmpty();
     }
 }

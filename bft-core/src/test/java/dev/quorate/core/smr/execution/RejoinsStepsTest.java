@@ -14,6 +14,7 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.pbft.PbftRules;
@@ -180,6 +181,30 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.execute(rejoin(2, NONCE).message(), seq(at));
 
         assertThat(parts.epochEnd.at()).isEqualTo(seq(end));
+    }
+
+    @Test
+    void fromLevel3OnAnEpochEndsAtTheNextCheckpointAlsoForTheSameReplica() {
+        use(keys.in(keys.config().withVersions(Versions.newest())), new CommonParts());
+        parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
+
+        parts.rejoins.execute(rejoin(2, NONCE).message(), seq(5));
+
+        assertThat(parts.epochEnd.at()).isEqualTo(seq(8));
+    }
+
+    @Test
+    void x4AReplicaThatHasRejoinedBeforeWaitsUntilTheEpochIsFiveIdleIntervalsOld() {
+        use(4, SMALL.with(Limit.STATUS_INTERVAL, 100).with(Limit.IDLE_STATUS_INTERVAL, 300));
+        parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
+        parts.rejoins.onRejoin(rejoin(2, NONCE));
+
+        repeat(14, parts.rejoins::tick);
+        assertThat(parts.rejoins.next()).isEmpty();
+        assertThat(parts.rejoins.oldestWaiting()).isZero();
+
+        parts.rejoins.tick();
+        assertThat(parts.rejoins.next()).contains(rejoin(2, NONCE));
     }
 
     // --- the end that follows

@@ -1,4 +1,4 @@
-package dev.quorate.core.driver;
+package dev.quorate.core.smr.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
