@@ -183,6 +183,16 @@ final class RegressionSeedsTest {
         requireSituation("primary orders a STARTS");
     }
 
+    /** It answered each STATUS of the others with its ACCEPT of the view that they were in. */
+    @Test
+    @Tag("long")
+    void aReplicaThatHasLeftAloneKeepsNoIdleClusterTalking() {
+        run(Simulation.ofRegisters().protocol(MINBFT), 1567);
+
+        requireSituation("replica leaves for three views without entering one");
+        requireSituation("idle cluster");
+    }
+
     /** The primary is down, and no client notices. The backups asked it for ever to order their starts. */
     @Test
     @Tag("long")

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * View changes (Veronese et al. 2013, section 4.3). The synchroniser decides when to leave a view. This class decides how the
@@ -278,12 +279,14 @@ final class ViewChanges {
 
     /** What a peer in {@code itsView} needs to enter this replica's view: its beginning, or this replica's ACCEPT. */
     Optional<Verified<? extends Message>> helpFor(View itsView, boolean itWaits) {
-        int order = itsView.compareTo(parts.view());
-        if (order > 0 || (order == 0 && !itWaits)) {
-            return Optional.empty();
-        }
+        Predicate<View> isNeeded = view -> view.compareTo(itsView) > 0 || (view.equals(itsView) && itWaits);
         Verified<MinBegin> begin = begun.get(parts.view());
-        return begin != null ? Optional.of(begin) : Optional.ofNullable(accepts.get(parts.self));
+        if (begin != null) {
+            return isNeeded.test(parts.view()) ? Optional.of(begin) : Optional.empty();
+        }
+        // The ACCEPT may be of an earlier view, which this replica has left alone.
+        Verified<MinAccept> accept = accepts.get(parts.self);
+        return accept != null && isNeeded.test(accept.message().view()) ? Optional.of(accept) : Optional.empty();
     }
 
     /** The certificate of a view's beginning. */

@@ -182,6 +182,21 @@ final class ViewChangeStepsTest extends Solo {
         assertThat(step.of(Effect.Broadcast.class)).isEmpty();
     }
 
+    @Test
+    void aReplicaThatHasLostItsStoreSendsNoStatusUntilItCanSendItsRejoin() {
+        start(2, 3);
+        begin(new Event.Recovered(new TreeMap<>(), List.of(), true, false));
+        assertThat(on(new Event.PeerConnected(id(0))).sent(MinStatus.class)).isEmpty();
+        assertThat(ticks(30).of(Effect.Broadcast.class)).isEmpty();
+
+        on(new Event.UsigRenewed(TestUsigs.of(2, 1).identity()));
+
+        assertThat(ticks(30).of(Effect.Broadcast.class))
+                .extracting(sent -> sent.message().message().type())
+                .startsWith(MessageType.REJOIN)
+                .contains(MessageType.MIN_STATUS);
+    }
+
     // --- BEGIN
 
     @Test
@@ -250,6 +265,17 @@ final class ViewChangeStepsTest extends Solo {
         Step step = on(status(0, 0, false), status(1, 1, false), status(3, 1, true), status(4, 2, true));
 
         assertThat(step.sent(MinBegin.class)).hasSize(2);
+        assertThat(step.recipients()).containsExactly(0, 3);
+    }
+
+    @Test
+    void itsAcceptOfAViewThatItHasLeftGoesOnlyToPeersThatHaveNotEnteredThatView() {
+        acceptAsOneOfFive();
+        wish(2, 0, 1, 3);
+
+        Step step = on(status(0, 0, false), status(1, 1, false), status(3, 1, true), status(4, 2, true));
+
+        assertThat(step.sent(MinAccept.class)).hasSize(2);
         assertThat(step.recipients()).containsExactly(0, 3);
     }
 

@@ -128,6 +128,11 @@ public final class Rejoins {
         }
     }
 
+    /** Whether this replica has lost its store, and cannot say so yet: its REJOIN names a new USIG. */
+    public boolean awaitsUsig() {
+        return !ownNonce.isEmpty() && ownIncarnation == 0;
+    }
+
     /** This replica has a new USIG. */
     public void onUsigRenewed(Event.UsigRenewed event) {
         ownIncarnation = event.identity().epoch();

@@ -14,6 +14,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -91,7 +92,7 @@ public final class Retransmission {
 
     /** A new channel: whatever was under way to and from this peer may be lost. */
     public void onConnected(ReplicaId peer) {
-        send(peer, progress.status());
+        status().ifPresent(status -> send(peer, status));
     }
 
     /**
@@ -126,8 +127,13 @@ public final class Retransmission {
     }
 
     private void broadcast() {
-        parts.effects.add(new Effect.Broadcast(progress.status()));
+        status().ifPresent(status -> parts.effects.add(new Effect.Broadcast(status)));
         ticksSinceStatus = 0;
+    }
+
+    /** Peers count whoever sends a STATUS as healthy, unless it also sends a REJOIN. */
+    private Optional<Verified<? extends ReplicaMessage>> status() {
+        return parts.rejoins.awaitsUsig() ? Optional.empty() : Optional.of(progress.status());
     }
 
     private Situation situation() {
