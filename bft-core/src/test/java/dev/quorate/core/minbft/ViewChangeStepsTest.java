@@ -191,6 +191,7 @@ final class ViewChangeStepsTest extends Solo {
 
         on(new Event.UsigRenewed(TestUsigs.of(2, 1).identity()));
 
+        assertThat(on(new Event.PeerConnected(id(1))).sent(MinStatus.class)).isEmpty();
         assertThat(ticks(30).of(Effect.Broadcast.class))
                 .extracting(sent -> sent.message().message().type())
                 .startsWith(MessageType.REJOIN)

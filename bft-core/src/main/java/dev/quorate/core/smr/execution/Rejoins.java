@@ -70,6 +70,7 @@ public final class Rejoins {
 
     private Bytes ownUsig = Bytes.EMPTY;
     private boolean askedForUsig;
+    private boolean sentOwn;
     private boolean saidThatTooMany;
     private long ticksToRepeat;
 
@@ -119,6 +120,7 @@ public final class Rejoins {
         if (ownIncarnation > 0) {
             Verified<Rejoin> sealed = sealer.seal(new Rejoin(self, ownIncarnation, 0, ownNonce, ownUsig));
             effects.add(new Effect.Broadcast(sealed));
+            sentOwn = true;
             onRejoin(sealed);
             warnIfTooMany();
         } else if (!askedForUsig) {
@@ -128,9 +130,9 @@ public final class Rejoins {
         }
     }
 
-    /** Whether this replica has lost its store, and cannot say so yet: its REJOIN names a new USIG. */
+    /** Whether this replica has lost its store, and has not said so yet: its REJOIN names a new USIG. */
     public boolean awaitsUsig() {
-        return !ownNonce.isEmpty() && ownIncarnation == 0;
+        return !ownNonce.isEmpty() && config.usig().isPresent() && !sentOwn;
     }
 
     /** This replica has a new USIG. */
