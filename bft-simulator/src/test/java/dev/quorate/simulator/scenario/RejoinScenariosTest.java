@@ -64,4 +64,9 @@ final class RejoinScenariosTest {
     void r6AcrossProtocols() {
         RejoinScripts.r6AcrossProtocols(CoreFactory.PRODUCTION);
     }
+
+    @Test
+    void aReplicaWithAnOldConfigurationRenewsItsUsigOnlyForTheCurrentEpoch() {
+        RejoinScripts.afterAMissedChange(CoreFactory.PRODUCTION);
+    }
 }

@@ -9,6 +9,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Commit;
@@ -21,6 +22,7 @@ import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
 import dev.quorate.usig.UsigIdentity;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -221,6 +223,23 @@ public final class RejoinScripts {
         execute(scenario, 5);
         awaitRejoined(scenario, 1);
         requireNeeded(scenario, 3);
+    }
+
+    /** It has lost its disk, and starts with the first configuration. The USIG of that epoch may not even exist any more. */
+    public static void afterAMissedChange(CoreFactory cores) {
+        Scenario scenario = small(1, Protocol.MINBFT, cores).clients(2).start();
+        execute(scenario, 5);
+        scenario.replica(VICTIM).crash(Ending.KILLED);
+        change(scenario, ClusterChange.of(scenario.config(0)).limit(Limit.PIPELINE_DEPTH, 2));
+        scenario.runFor(Duration.ofSeconds(3));
+
+        scenario.replica(VICTIM).restart(false);
+        scenario.restart(VICTIM);
+        awaitRejoined(scenario, VICTIM);
+
+        ReplicaId id = scenario.replica(VICTIM).id();
+        assertThat(scenario.config(VICTIM).usig().orElseThrow().identity(id).epoch())
+                .isEqualTo(1);
     }
 
     private static SignedChange sign(Scenario scenario, ClusterChange change) {

@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Stable;
@@ -92,7 +93,12 @@ public final class Retransmission {
 
     /** A new channel: whatever was under way to and from this peer may be lost. */
     public void onConnected(ReplicaId peer) {
-        status().ifPresent(status -> send(peer, status));
+        // Any message of an epoch that is over draws its HANDOVER, which should come before a USIG is renewed for that
+        // epoch.
+        send(
+                peer,
+                status().orElseGet(
+                                () -> parts.sealer.seal(new FetchCommitted(parts.self, parts.execution.executed()))));
     }
 
     /**
