@@ -22,6 +22,7 @@ import dev.quorate.simulator.node.Places;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -72,7 +73,12 @@ final class RegressionSeedsTest {
     /** Only one replica has the epoch's first state at the end. A run that ended before that reported lost requests. */
     @Test
     void aRunMayEndJustAfterAnEpochHasBegun() {
-        run(mild(MINBFT), 15598);
+        run(
+                mild(MINBFT)
+                        .reduced(Reduction.NONE
+                                .withFaults(Set.of(0, 1, 2, 3, 4, 5, 6, 7))
+                                .withOperations(2)),
+                15598);
 
         Map<ReplicaId, Boolean> hasState = new TreeMap<>();
         all(StatusSampled.class)

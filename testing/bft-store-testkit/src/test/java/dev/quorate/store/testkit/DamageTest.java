@@ -134,7 +134,7 @@ class DamageTest {
                         "s=21",
                         "cell view",
                         "snapshot of s=16: 2 chunks",
-                        "All records that were ever");
+                        "The store is intact");
         Recovered recovered = open().recovered();
         assertIntact(recovered);
         assertThat(recovered.findings()).isEmpty();
