@@ -12,6 +12,7 @@ import java.util.Optional;
  * memory: call {@link #execute(Operation)}.
  */
 public abstract class MapService implements ReplicatedService {
+    @SuppressWarnings("this-escape") // The map calls these methods only later.
     private final ServiceMap map =
             new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayProve, this::mayWatch);
 

@@ -45,6 +45,7 @@ public abstract class BaseReplica implements ReplicaProtocol {
     /** Whether the store still holds records below a stable checkpoint. */
     private boolean mustDiscard;
 
+    @SuppressWarnings("this-escape") // Its methods are called only for later events.
     protected BaseReplica(ClusterConfig config, ReplicaId self, Sealer sealer, CommonParts made) {
         parts = new ReplicaParts(config, self, sealer, made, this::leftFor);
         departure = new Departure(config, parts, this::past);
