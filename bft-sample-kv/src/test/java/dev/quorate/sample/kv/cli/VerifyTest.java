@@ -49,7 +49,8 @@ class VerifyTest {
                 cluster.replica(each.id()).kill();
                 cluster.replica(each.id()).awaitEnd();
             }
-            assertSays(verify(folder, 0), 0, "The store is intact: it has all records");
+            assertSays(
+                    verify(folder, 0), 0, "The store is intact: it has all records that were ever reported durable.");
 
             damage(segment(folder.files().storeDirectory(1)), 4096);
             assertSays(verify(folder, 1), VerifyCommand.FORGOTTEN, "AMNESIA log-", "The replica is amnesic");

@@ -134,7 +134,7 @@ class DamageTest {
                         "s=21",
                         "cell view",
                         "snapshot of s=16: 2 chunks",
-                        "The store is intact");
+                        "The store is intact: it has all records that were ever reported durable.");
         Recovered recovered = open().recovered();
         assertIntact(recovered);
         assertThat(recovered.findings()).isEmpty();
