@@ -130,8 +130,8 @@ public final class Rejoins {
         }
     }
 
-    /** Whether this replica has lost its store, and has not said so yet: its REJOIN names a new USIG. */
-    public boolean awaitsUsig() {
+    /** Whether this replica's first REJOIN is still to come, and may take long, because it has to name a new USIG. */
+    public boolean isRejoinDelayed() {
         return !ownNonce.isEmpty() && config.usig().isPresent() && !sentOwn;
     }
 

@@ -15,7 +15,6 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -93,12 +92,12 @@ public final class Retransmission {
 
     /** A new channel: whatever was under way to and from this peer may be lost. */
     public void onConnected(ReplicaId peer) {
-        // Any message of an epoch that is over draws its HANDOVER, which should come before a USIG is renewed for that
-        // epoch.
-        send(
-                peer,
-                status().orElseGet(
-                                () -> parts.sealer.seal(new FetchCommitted(parts.self, parts.execution.executed()))));
+        if (parts.rejoins.isRejoinDelayed()) {
+            // Any message of an epoch that is over draws its HANDOVER, before a USIG is renewed for that epoch.
+            send(peer, parts.sealer.seal(new FetchCommitted(parts.self, parts.execution.executed())));
+        } else {
+            send(peer, progress.status());
+        }
     }
 
     /**
@@ -133,13 +132,11 @@ public final class Retransmission {
     }
 
     private void broadcast() {
-        status().ifPresent(status -> parts.effects.add(new Effect.Broadcast(status)));
+        // Peers count whoever sends a STATUS as healthy, unless it also sends a REJOIN.
+        if (!parts.rejoins.isRejoinDelayed()) {
+            parts.effects.add(new Effect.Broadcast(progress.status()));
+        }
         ticksSinceStatus = 0;
-    }
-
-    /** Peers count whoever sends a STATUS as healthy, unless it also sends a REJOIN. */
-    private Optional<Verified<? extends ReplicaMessage>> status() {
-        return parts.rejoins.awaitsUsig() ? Optional.empty() : Optional.of(progress.status());
     }
 
     private Situation situation() {
