@@ -63,6 +63,11 @@ public final class TestCluster {
         return new TestCluster(later);
     }
 
+    /** The same replicas at another level. */
+    public TestCluster at(Versions versions) {
+        return in(config.withVersions(versions));
+    }
+
     public ClusterConfig config() {
         return config;
     }

@@ -21,11 +21,16 @@ abstract sealed class Cursor implements Iterator<StateMap.Entry> {
         }
     }
 
+    final Bytes from;
+    final Optional<Bytes> to;
+
     private final Deque<Place> path = new ArrayDeque<>();
     private final NodeSource source;
     private final int step;
 
-    private Cursor(NodeSource source, int step) {
+    private Cursor(Bytes from, Optional<Bytes> to, NodeSource source, int step) {
+        this.from = from;
+        this.to = to;
         this.source = source;
         this.step = step;
     }
@@ -87,13 +92,8 @@ abstract sealed class Cursor implements Iterator<StateMap.Entry> {
     }
 
     private static final class Ascending extends Cursor {
-        private final Bytes from;
-        private final Optional<Bytes> to;
-
         Ascending(Bytes from, Optional<Bytes> to, NodeSource source) {
-            super(source, 1);
-            this.from = from;
-            this.to = to;
+            super(from, to, source, 1);
         }
 
         @Override
@@ -111,13 +111,8 @@ abstract sealed class Cursor implements Iterator<StateMap.Entry> {
     }
 
     private static final class Descending extends Cursor {
-        private final Bytes from;
-        private final Optional<Bytes> to;
-
         Descending(Bytes from, Optional<Bytes> to, NodeSource source) {
-            super(source, -1);
-            this.from = from;
-            this.to = to;
+            super(from, to, source, -1);
         }
 
         @Override

@@ -284,7 +284,7 @@ final class ViewChanges {
         if (begin != null) {
             return isNeeded.test(parts.view()) ? Optional.of(begin) : Optional.empty();
         }
-        // The ACCEPT may be of an earlier view, which this replica has left alone.
+        // The ACCEPT may be of an earlier view, which this replica has left by itself.
         Verified<MinAccept> accept = accepts.get(parts.self);
         return accept != null && isNeeded.test(accept.message().view()) ? Optional.of(accept) : Optional.empty();
     }

@@ -33,7 +33,7 @@ record SignedState(Prover cluster, StateImage image, SealedMap map) {
 
     static Prover cluster(Protocol protocol, int n, Limits limits) {
         TestCluster keys = TestCluster.of(protocol, n, 1, limits);
-        return new Prover(keys.in(keys.config().withVersions(new Versions(2, 0))), Prover.numbered(1));
+        return new Prover(keys.at(new Versions(2, 0)), Prover.numbered(1));
     }
 
     static SignedState of(Prover cluster, Bytes fields, Map<Bytes, Bytes> entries) {

@@ -75,7 +75,7 @@ final class ClientSteps {
                         .with(Limit.CLIENT_RETRY, 100)
                         .with(Limit.CLIENT_TIMEOUT, 10_000),
                 fastReads);
-        cluster = first.in(first.config().withVersions(new Versions(level, 0)));
+        cluster = first.at(new Versions(level, 0));
         client = new ClientProtocol(cluster.config(), SELF, SESSION, cluster.clientSealer(2), parts);
     }
 

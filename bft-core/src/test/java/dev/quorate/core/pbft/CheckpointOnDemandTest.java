@@ -59,8 +59,7 @@ final class CheckpointOnDemandTest {
 
     private void begin(Protocol protocol, int level) {
         int n = protocol == Protocol.PBFT ? 4 : 3;
-        TestCluster first = TestCluster.of(protocol, n, 2, LIMITS);
-        keys = first.in(first.config().withVersions(new Versions(level, 0)));
+        keys = TestCluster.of(protocol, n, 2, LIMITS).at(new Versions(level, 0));
         cluster = new LoopbackCluster(keys);
         all = IntStream.range(0, n).toArray();
         cluster.listen((from, message) -> {

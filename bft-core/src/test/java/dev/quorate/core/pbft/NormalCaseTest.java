@@ -361,13 +361,17 @@ class NormalCaseTest {
         backup.on(prepare(1, 0, 4, batch)).on(prepare(3, 0, 4, batch)).nothingElse();
     }
 
-    @Test
-    void p9APrimaryThatProposesMoreBytesThanFitIsSuspected() {
-        Limits limits = Limits.defaults()
+    private static Limits fewLargeBatches() {
+        return Limits.defaults()
                 .with(Limit.MAX_OPERATION_BYTES, 30_000)
                 .with(Limit.MAX_BATCH_BYTES, 1)
                 .with(Limit.MAX_BATCH_REQUESTS, 1)
                 .with(Limit.WINDOW_BYTES, 1 << 20);
+    }
+
+    @Test
+    void p9APrimaryThatProposesMoreBytesThanFitIsSuspected() {
+        Limits limits = fewLargeBatches();
         Steps backup = Steps.replica(1, limits);
         Batch large = batch(backup.request(0, 1, "a".repeat(30_000)));
         long fit = (limits.sectionBytes() + Footprint.of(limits.maxProposalBytes()))
@@ -384,11 +388,7 @@ class NormalCaseTest {
 
     @Test
     void p9AMarkerNeedsNoRoom() {
-        Limits limits = Limits.defaults()
-                .with(Limit.MAX_OPERATION_BYTES, 30_000)
-                .with(Limit.MAX_BATCH_BYTES, 1)
-                .with(Limit.MAX_BATCH_REQUESTS, 1)
-                .with(Limit.WINDOW_BYTES, 1 << 20);
+        Limits limits = fewLargeBatches();
         Steps backup = Steps.atNewestLevel(1, limits);
         int around = batch(backup.request(0, 1, "a".repeat(30_000))).encoded().length() - 30_000;
         int room = (int) (limits.sectionBytes() + Footprint.of(limits.maxProposalBytes()));

@@ -98,8 +98,7 @@ final class Steps {
 
     /** The same at the newest level. */
     static Steps atNewestLevel(int id, Limits limits) {
-        TestCluster first = TestCluster.of(Protocol.PBFT, 4, 4, limits, true);
-        return new Steps(id, first.in(first.config().withVersions(Versions.newest())), false);
+        return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits, true).at(Versions.newest()), false);
     }
 
     static Steps primary() {

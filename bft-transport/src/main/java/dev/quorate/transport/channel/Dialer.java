@@ -305,7 +305,7 @@ public final class Dialer {
             saidUnreachable = true;
             log(
                     LOG.atInfo(),
-                    "cannot reach {} at {}:{} ({}); trying again until it can. That is normal until it has started. If all"
+                    "cannot reach {} at {}:{} ({}); trying again until it can. That is normal while a replica starts. If all"
                             + " replicas have moved or were replaced, restart with the current cluster.yaml",
                     target.id(),
                     target.host(),

@@ -185,7 +185,7 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void fromLevel3OnAnEpochEndsAtTheNextCheckpointAlsoForTheSameReplica() {
-        use(keys.in(keys.config().withVersions(Versions.newest())), new CommonParts());
+        use(keys.at(Versions.newest()), new CommonParts());
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
 
         parts.rejoins.execute(rejoin(2, NONCE).message(), seq(5));

@@ -80,6 +80,7 @@ class YearsOfOperationTest {
             network = namespaces;
             namespaces.connect(NAMES.size() + 1);
         } else {
+            System.out.println("Without network namespaces, all parties share the loopback interface");
             network = new Network.Loopback();
         }
         play();
