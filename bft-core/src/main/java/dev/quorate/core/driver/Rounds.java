@@ -232,6 +232,8 @@ public final class Rounds {
         } else if (work instanceof Work.Happened happened) {
             if (happened.event() instanceof Event.PeerDisconnected lost) {
                 driver.health().judge().lost(lost.peer(), roundNanos);
+            } else if (happened.event() instanceof Event.PeerConnected connected) {
+                driver.health().judge().connected(connected.peer());
             }
             whenApplied.add(happened.done());
             handle(happened.event());

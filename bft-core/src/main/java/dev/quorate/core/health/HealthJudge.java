@@ -31,6 +31,8 @@ public final class HealthJudge {
         private final Pace pace = new Pace();
         private long executed;
         private long heardUntil;
+        /** Whether it has reported over its present connection. Before that one, it may have lost its store. */
+        private boolean hasReported;
     }
 
     /**
@@ -98,6 +100,8 @@ public final class HealthJudge {
                 * Math.max(
                         SECOND, next.limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos());
         peers.keySet().removeIf(number -> next.replicaNumbered(number).isEmpty());
+        // The epoch may have ended for another reason than their REJOINs. They count again with their next STATUS.
+        peers.keySet().removeAll(rejoiningUntil.keySet());
         rejoiningUntil.clear();
     }
 
@@ -112,7 +116,7 @@ public final class HealthJudge {
             rejoiningUntil.put(number, now + grace);
         }
         Peer peer = peers.get(number);
-        if (peer != null) {
+        if (peer != null && peer.hasReported) {
             peer.heardUntil = now + grace; // Any message counts, because a full queue drops STATUS messages.
         }
     }
@@ -120,7 +124,16 @@ public final class HealthJudge {
     private void reported(int number, long position, long now) {
         Peer peer = peers.computeIfAbsent(number, absent -> new Peer());
         peer.executed = position;
+        peer.hasReported = true;
         peer.pace.update(position, executed, now, grace);
+    }
+
+    /** There is a new connection to a peer. */
+    public void connected(ReplicaId id) {
+        Peer peer = peers.get(config.replica(id).number());
+        if (peer != null) {
+            peer.hasReported = false;
+        }
     }
 
     /** The connection to a peer is lost. */

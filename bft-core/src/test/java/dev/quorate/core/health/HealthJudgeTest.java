@@ -106,7 +106,16 @@ class HealthJudgeTest {
     }
 
     @Test
-    void aPeerThatRejoinsDoesNotCountUntilTheNextEpoch() {
+    void onANewConnectionNothingCountsBeforeAStatus() {
+        next(0, 0, 0);
+        judge.connected(id(2));
+        assertThat(after(5, 0, 0)).isEqualTo(READY);
+        judge.heard(id(2), new ReqViewChange(id(2), new View(1)), now);
+        assertThat(next(0, 0)).isEqualTo(NO_QUORUM);
+    }
+
+    @Test
+    void aPeerThatRejoinsDoesNotCountUntilItReportsInTheNextEpoch() {
         Rejoin rejoin = new Rejoin(id(2), 1, 0, Bytes.wrap(new byte[Rejoin.NONCE_BYTES]), Bytes.EMPTY);
         judge.heard(id(1), rejoin, now);
         assertThat(next(0, 0, 0)).as("only passed on by another").isEqualTo(READY);
@@ -114,7 +123,8 @@ class HealthJudgeTest {
         assertThat(next(0, 0, 0)).isEqualTo(NO_QUORUM);
         assertThat(verdictAt(0).workingPeers()).containsExactly(id(1));
         judge.enter(CONFIG);
-        assertThat(healthAt(0)).isEqualTo(READY);
+        assertThat(healthAt(0)).isEqualTo(NO_QUORUM);
+        assertThat(next(0, 0, 0)).isEqualTo(READY);
     }
 
     @Test

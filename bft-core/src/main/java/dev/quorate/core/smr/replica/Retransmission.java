@@ -93,7 +93,8 @@ public final class Retransmission {
     /** A new channel: whatever was under way to and from this peer may be lost. */
     public void onConnected(ReplicaId peer) {
         if (parts.rejoins.isRejoinDelayed()) {
-            // Any message of an epoch that is over draws its HANDOVER, before a USIG is renewed for that epoch.
+            // Any message of an epoch that is over draws its HANDOVER. If that comes soon, it saves a renewal of the
+            // USIG.
             send(peer, parts.sealer.seal(new FetchCommitted(parts.self, parts.execution.executed())));
         } else {
             send(peer, progress.status());
