@@ -32,7 +32,8 @@ import java.util.TreeSet;
  *   <li>The watch is stuck if {@code n-f} replicas are beyond the cursor, but do not agree. That is a gap if all replicas are beyond
  *       it, or if the watch is still stuck one retry after asking again. The others may be faulty, so it cannot wait for them.
  *   <li>A call that does not wait ends once its position {@linkplain #isRecent is recent}. Once {@code n-f} replicas have
- *       answered, the others get only a {@linkplain CallTimes#hedge short time}. With fewer answers, it ends at the next retry.
+ *       answered, the others get only a {@linkplain CallTimes#hedge short time}. With fewer answers, it ends at the next retry,
+ *       unless the call before it has shown that {@linkplain LateAnswers more will come}.
  *   <li>A refusal counts if {@code n-f} replicas refuse, since a replica that lags judges by an old state.
  *   <li>Each retry repeats the WATCH to the replicas that are not known to hold it. Now and then it goes to all, as a renewal.
  * </ol>
@@ -72,6 +73,11 @@ final class PendingWatches {
         private long retries;
         private long silentRetries;
 
+        /** Whether {@code n-f} replicas have reported, and whether it waits for that even after its caller's wait. */
+        private boolean isAnswered;
+
+        private boolean isPatient;
+
         private Open(ClientEvent.Watch wish) {
             this.wish = wish;
             cursor = wish.after().orElse(SequenceNumber.ZERO);
@@ -83,6 +89,7 @@ final class PendingWatches {
     /** By ticket, which is also the number of the WATCH. */
     private final Map<Long, Open> open = new TreeMap<>();
 
+    private final LateAnswers late = new LateAnswers();
     private final ClientId self;
     private final long session;
     private final CallTimes times;
@@ -135,6 +142,7 @@ final class PendingWatches {
             return;
         }
         Open watch = new Open(wish);
+        watch.isPatient = late.take(wish, available());
         open.put(wish.ticket(), watch);
         if (watch.kind == Watch.Kind.HOLD) {
             effects.add(new ClientEffect.StartTimer(timer(ClientTimer.Kind.WATCH_END, watch), wish.longest()));
@@ -166,12 +174,18 @@ final class PendingWatches {
     // --- answers
 
     void receive(WatchReply reply, List<ClientEffect> effects) {
-        Open watch = open.get(reply.watch().number());
-        if (watch == null
-                || !reply.watch().client().equals(self)
-                || reply.watch().session() != session) {
+        if (!reply.watch().client().equals(self) || reply.watch().session() != session) {
             return;
         }
+        Open watch = open.get(reply.watch().number());
+        if (watch == null) {
+            late.add(reply.watch().number(), reply.replica());
+        } else {
+            receive(watch, reply, effects);
+        }
+    }
+
+    private void receive(Open watch, WatchReply reply, List<ClientEffect> effects) {
         ReplicaId from = reply.replica();
         watch.quiet.remove(from);
         if (!(reply.content() instanceof WatchReply.Report report)) {
@@ -185,6 +199,7 @@ final class PendingWatches {
         if (watch.heard.add(from) && watch.heard.size() >= available()) {
             watch.heard.clear();
             watch.silentRetries = 0;
+            watch.isAnswered = true;
         }
         if (report.changes().isEmpty()) {
             watch.quiet.add(from);
@@ -301,7 +316,10 @@ final class PendingWatches {
 
     /** Ends a call that does not wait, with what is known. Returns whether it could. */
     private boolean endQuietly(Open watch, List<ClientEffect> effects) {
-        if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch)) {
+        if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch) && (watch.isAnswered || !watch.isPatient)) {
+            if (!watch.isAnswered) {
+                late.expect(watch.wish, watch.cursor, watch.heard);
+            }
             tell(watch, new MapChanges(List.of(), watch.cursor, false), effects);
         } else if (watch.kind == Watch.Kind.POSITION && watch.quiet.size() >= available()) {
             tellPosition(watch, effects);

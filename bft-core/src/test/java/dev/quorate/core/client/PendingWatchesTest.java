@@ -210,6 +210,59 @@ class PendingWatchesTest {
     }
 
     @Test
+    void afterLateAnswersOneWatchOfThatRangeWaitsForItsOwn() {
+        openPbft();
+        reports(0, 10, 10);
+        endsUnanswered();
+        List.of(1, 2).forEach(replica -> reports(replica, 10, 10));
+
+        on(new ClientEvent.Watch(2, KeyRange.withPrefix(key(1)), Optional.of(at(10)), Duration.ZERO));
+        on(new ClientEvent.Watch(3, RANGE, Optional.of(at(9)), Duration.ZERO));
+        watch(1);
+        fires(ClientTimer.Kind.WATCH_END);
+        retries(5);
+        assertThat(outcomes).isEmpty();
+        List.of(0, 1, 2).forEach(replica -> reports(replica, 10, 20));
+        assertThat(outcomes).containsExactly(told(20));
+
+        outcomes.clear();
+        watch(1);
+        endsUnanswered();
+    }
+
+    @Test
+    void tooFewLateAnswersMakeNobodyWait() {
+        openPbft();
+        endsUnanswered();
+        List.of(0, 3, 3).forEach(replica -> reports(replica, 10, 10));
+
+        watch(1);
+        endsUnanswered();
+    }
+
+    @Test
+    void aLiarThatTakesItsReportBackDoesNotProlongTheWait() {
+        openPbft();
+        endsUnanswered();
+        List.of(0, 1, 3).forEach(replica -> reports(replica, 10, 10));
+
+        watch(1);
+        fires(ClientTimer.Kind.WATCH_END);
+        List.of(0, 1).forEach(replica -> reports(replica, 10, 20));
+        reports(3, 10, 20, change(15, 9));
+        answers(3, NO);
+        retries(1);
+        assertThat(outcomes).containsExactly(told(20));
+    }
+
+    private void endsUnanswered() {
+        fires(ClientTimer.Kind.WATCH_END);
+        retries(1);
+        assertThat(outcomes).containsExactly(told(10));
+        outcomes.clear();
+    }
+
+    @Test
     void aFirstPositionIsOneThatACorrectReplicaHasExecuted() {
         openPbft();
         on(new ClientEvent.CancelWatch(1));
