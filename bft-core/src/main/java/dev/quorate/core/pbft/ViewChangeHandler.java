@@ -224,7 +224,10 @@ final class ViewChangeHandler {
         if (state.synchronizer.isActive()) {
             return order < 0 || (order == 0 && itWaits) ? Optional.ofNullable(newView) : Optional.empty();
         }
-        boolean mayNeedIt = order < 0 || (order == 0 && peer.equals(state.primary()));
-        return mayNeedIt ? Optional.ofNullable(viewChanges.get(state.self)) : Optional.empty();
+        // Only the new primary needs it, once a quorum has come. That may never be: the others learn the view by
+        // STATUS.
+        return order == 0 && peer.equals(state.primary()) && !state.synchronizer.isGathering()
+                ? Optional.ofNullable(viewChanges.get(state.self))
+                : Optional.empty();
     }
 }

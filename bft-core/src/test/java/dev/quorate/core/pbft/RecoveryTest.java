@@ -21,6 +21,8 @@ import static dev.quorate.core.pbft.ViewMessages.wish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -28,6 +30,7 @@ import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Status;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
@@ -51,7 +54,12 @@ class RecoveryTest {
 
         assertThat(backup.status().view()).isEqualTo(new View(5));
         backup.on(prePrepare(5, 1, batch)).nothingElse();
-        backup.on(status(0, 0, 0)).sends(0, viewChange(2, 5)).nothingElse();
+        backup.after(waitsIn(3, 5));
+        assertThat(backup.on(waitsIn(1, 5)).sent(ViewChange.class)).containsExactly(viewChange(2, 5));
+    }
+
+    private static Status waitsIn(int from, long view) {
+        return new Status(new ReplicaId(from), new View(view), true, SequenceNumber.ZERO, SequenceNumber.ZERO);
     }
 
     @Test

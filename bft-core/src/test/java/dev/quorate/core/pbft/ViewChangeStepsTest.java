@@ -330,12 +330,14 @@ class ViewChangeStepsTest {
     }
 
     @Test
-    void v8TheViewChangeGoesToPeersThatAreBelowItAndToItsPrimary() {
+    void v8TheViewChangeIsRepeatedOnlyToAPrimaryWithAQuorumAndTheOthersGetTheStatus() {
         backup.after(wish(1, 1), wish(3, 1));
 
-        backup.on(statusIn(0, 0, false)).sends(0, viewChange(2, 1)).nothingElse();
-        backup.on(statusIn(1, 1, true)).sends(1, viewChange(2, 1)).nothingElse();
+        backup.on(statusIn(0, 0, false)).nothingElse();
+        assertThat(backup.on(Steps.TICK).sent(Status.class)).containsExactly(statusIn(2, 1, true));
+        backup.on(statusIn(1, 1, true)).nothingElse();
         assertThat(backup.on(statusIn(3, 1, true)).sent(ViewChange.class)).isEmpty();
+        backup.afterTicks(1).on(statusIn(1, 1, true)).sends(1, viewChange(2, 1)).nothingElse();
         assertThat(backup.afterTicks(1).on(statusIn(1, 5, true)).sent(ViewChange.class))
                 .isEmpty();
     }

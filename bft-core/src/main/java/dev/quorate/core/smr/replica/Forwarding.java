@@ -4,6 +4,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.smr.Mode;
 import dev.quorate.core.wire.Verified;
 
 /**
@@ -11,7 +12,8 @@ import dev.quorate.core.wire.Verified;
  *
  * <p>Budget: the primary usually has a request already, and under overload every client sends its request to all backups. So
  * together they forward no more than a {@linkplain InTransit slow machine} takes in, apart from the first copy of a small request.
- * One request always goes out in half a view timeout: the primary must not seem silent for lack of it.
+ * One request always goes out in half a view timeout: the primary must not seem silent for lack of it. While nothing is ordered,
+ * one goes to all replicas in each term.
  */
 final class Forwarding {
     /** Such a request costs the primary little more than its signature. */
@@ -59,6 +61,17 @@ final class Forwarding {
             parts.pool.passOn(longestGap, isOrdering ? halfTimeout : 0, this::hasRoom, this::charge);
             parts.rejoins.toPassOn(longestGap).forEach(this::send);
         }
+        if (!isOrdering && parts.permits(Mode.Permission.BLAME)) {
+            showToAll();
+        }
+    }
+
+    /** A client may have sent its request to this replica alone, which cannot replace a silent primary by itself. */
+    private void showToAll() {
+        parts.pool
+                .oldestWaiting()
+                .filter(wait -> wait.ticks() > 0 && wait.ticks() % parts.synchronizer.termInTicks() == 0)
+                .ifPresent(wait -> parts.effects.add(new Effect.Broadcast(wait.request())));
     }
 
     /** The bytes that this replica may forward in a status interval. */

@@ -49,7 +49,8 @@ final class Waits {
         // A replica that is behind holds requests that were executed long ago. A client that still waits says so
         // itself.
         if (parts.permits(Mode.Permission.BLAME) && !parts.budget.excuses(request)) {
-            oldest.ifPresent(wait -> parts.judge.onWaited(wait.ticks(), wait.request()));
+            oldest.ifPresent(
+                    wait -> parts.judge.onWaited(wait.ticks(), wait.request().message()));
         }
         parts.judge.onWaited(parts.budget.excuses(rejoin) ? 0 : rejoin, "a REJOIN");
         parts.judge.onWaited(awaitedTicks - ticksToAwaited, "a checkpoint");

@@ -323,15 +323,14 @@ public final class RequestPool {
     }
 
     /** A request that could have been ordered, and for how many ticks. */
-    public record Wait(Request request, long ticks) {}
+    public record Wait(Verified<Request> request, long ticks) {}
 
     /** Of the next requests of all sessions, the one that has waited longest. */
     public Optional<Wait> oldestWaiting() {
         return sessions.values().stream()
                 .filter(waiting -> !waiting.isBlocked())
                 .min(Comparator.comparingLong(waiting -> waiting.since))
-                .map(waiting ->
-                        new Wait(waiting.requests.firstEntry().getValue().message(), waiting.waited(tick)));
+                .map(waiting -> new Wait(waiting.requests.firstEntry().getValue(), waiting.waited(tick)));
     }
 
     /** All requests that wait, those of a session in their order. */

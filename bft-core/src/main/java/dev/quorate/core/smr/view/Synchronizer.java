@@ -99,6 +99,11 @@ public final class Synchronizer {
         return phase == Phase.ACTIVE;
     }
 
+    /** Whether the replica has left for a view that no quorum has reached yet. */
+    public boolean isGathering() {
+        return phase == Phase.GATHERING;
+    }
+
     /** Whether this replica asks for another view, and too few others do. */
     public boolean suspectsAlone() {
         return isActive() && peers.wishOf(self).compareTo(view) > 0;
@@ -114,7 +119,7 @@ public final class Synchronizer {
     }
 
     /** The length of a term, in ticks. */
-    long termInTicks() {
+    public long termInTicks() {
         return term.length();
     }
 

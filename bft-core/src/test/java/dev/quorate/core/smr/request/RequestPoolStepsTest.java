@@ -81,8 +81,7 @@ class RequestPoolStepsTest extends TestParts {
 
         settle(1, 1);
         pool.tick();
-        assertThat(pool.oldestWaiting())
-                .contains(new RequestPool.Wait(request(0, 1, 2).message(), 1));
+        assertThat(pool.oldestWaiting()).contains(new RequestPool.Wait(request(0, 1, 2), 1));
         assertThat(pool.nextBatch(9, 1000)).containsExactly(request(0, 1, 2));
     }
 
