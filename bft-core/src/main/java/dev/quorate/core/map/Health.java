@@ -13,6 +13,9 @@ final class Health {
     /** A failure of the engine that is not damage; null if there was none. It stops the replica. */
     private volatile StoreException failure;
 
+    /** An exception that the engine does not declare; null if there was none. It stops the replica, too. */
+    private volatile RuntimeException unexpected;
+
     /** Whether the engine has to be set aside before anything more is stored in it. */
     private boolean isCorrupt;
 
@@ -30,11 +33,13 @@ final class Health {
     void checkEngine() throws StoreException {
         if (failure != null) {
             throw failure;
+        } else if (unexpected != null) {
+            throw unexpected;
         }
     }
 
     boolean isUsable() {
-        return lost == null && failure == null;
+        return lost == null && failure == null && unexpected == null;
     }
 
     /** The engine has failed, or has returned something wrong. */
@@ -47,7 +52,15 @@ final class Health {
         }
     }
 
-    /** The same for the service's own tree. Once the map is lost, that tree's nodes may be missing for good reason. */
+    /** The engine has thrown what it does not declare. In the middle of a call, that must not pass for the service's exception. */
+    synchronized RuntimeException noteUnexpected(RuntimeException thrown) {
+        if (unexpected == null && !(thrown instanceof MapDamagedException)) {
+            unexpected = thrown;
+        }
+        return thrown;
+    }
+
+    /** {@link #note} for the service's own tree. Once the map is lost, that tree's nodes may be missing for good reason. */
     synchronized void noteUnlessLost(StoreException fault) {
         if (lost == null) {
             note(fault);

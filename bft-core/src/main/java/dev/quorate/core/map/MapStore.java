@@ -120,6 +120,8 @@ public final class MapStore implements Closeable {
         } catch (StoreException e) {
             health.noteUnlessLost(e);
             throw new UncheckedIOException(e);
+        } catch (RuntimeException e) {
+            throw health.noteUnexpected(e);
         }
     }
 
@@ -400,9 +402,11 @@ public final class MapStore implements Closeable {
             health.note(e);
         } catch (UncheckedIOException e) {
             if (!(e.getCause() instanceof StoreException cause)) {
-                throw e;
+                throw health.noteUnexpected(e);
             }
             health.note(cause);
+        } catch (RuntimeException e) {
+            throw health.noteUnexpected(e);
         }
         health.checkEngine();
     }

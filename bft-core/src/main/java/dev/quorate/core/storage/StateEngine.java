@@ -13,7 +13,7 @@ import java.util.Optional;
  * Its value has a few KiB, seldom up to 1 MiB and 3 KiB, and never changes. Most nodes are written once and deleted once.
  *
  * <p>An engine that finds its own files corrupt throws a {@link StoreException} with {@link StoreException.Reason#DAMAGED}. The
- * replica then calls {@link #setAside}, and rebuilds the map. Any other {@link StoreException} stops the replica.
+ * replica then calls {@link #setAside}, and rebuilds the map. Any other exception stops the replica.
  *
  * <p>{@link #get} and {@link #salvage} may be called by any thread at any time, even during {@link #setAside} and
  * {@link #close}. Once a durable engine is closed, {@code get} throws and {@code salvage} finds nothing. The other methods are for one thread at a time.

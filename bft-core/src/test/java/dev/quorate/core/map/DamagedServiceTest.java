@@ -125,6 +125,15 @@ class DamagedServiceTest {
         return new Event.StateDamaged(image.map().orElseThrow().node() + " does not match its digest");
     }
 
+    @Test
+    void anUncheckedExceptionOfTheEngineIsNoResultOfTheService() {
+        engine.bug = new IllegalStateException("a bug in the engine");
+        Operation operation = new Operation(new ClientId(0), AT.next(), KEY);
+
+        assertThatThrownBy(() -> answersTo(new Effect.Execute(AT.next(), List.of(operation))))
+                .isSameAs(engine.bug);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aJudgementIsARefusalAndFollowsTheReportOfTheDamage(boolean catches) throws IOException {

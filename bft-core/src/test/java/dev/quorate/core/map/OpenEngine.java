@@ -16,6 +16,9 @@ final class OpenEngine implements StateEngine {
     NavigableMap<Bytes, Bytes> records = new TreeMap<>();
     NavigableMap<Bytes, Bytes> aside = new TreeMap<>();
     boolean isFull;
+    /** What reads throw; null if they work. */
+    RuntimeException bug;
+
     int reads;
     int puts;
     /** Deletions that hit no record. */
@@ -27,6 +30,9 @@ final class OpenEngine implements StateEngine {
     @Override
     public Optional<Bytes> get(Bytes key) {
         reads++;
+        if (bug != null) {
+            throw bug;
+        }
         return Optional.ofNullable(records.get(key));
     }
 
