@@ -53,6 +53,9 @@ final class Run {
     /** How many results correct clients have accepted since the last round began. */
     private int results;
 
+    /** The highest position at which a correct replica has ever executed a request. */
+    private long farthestExecuted;
+
     Run(World world, RunPlan plan, SimCluster cluster, Set<Capability> capabilities) {
         this.world = world;
         this.plan = plan;
@@ -61,7 +64,16 @@ final class Run {
         this.injector = new FaultInjector(world, cluster.everybody(), cluster::replica, cluster::setClock);
         this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
         world.observe(new WaitingClients(world, plan, cluster, injector::calmSinceNanos, this::complain)::observe);
-        world.observe(observation -> results += observation instanceof Observation.Completed ? 1 : 0);
+        world.observe(this::observe);
+    }
+
+    private void observe(Observation observation) {
+        if (observation instanceof Observation.Completed) {
+            results++;
+        } else if (observation instanceof Observation.Executed batch
+                && !batch.requests().isEmpty()) {
+            farthestExecuted = Math.max(farthestExecuted, batch.sequenceNumber().value());
+        }
     }
 
     /** Runs to the end, or to the first violation. */
@@ -96,8 +108,8 @@ final class Run {
             injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
             new Quiet(world, cluster).run(this::runUntil).ifPresent(this::complain);
         }
-        // If an epoch has just begun, no replica shows yet how far it had got.
-        runUntil(world.now() + CATCH_UP_NANOS, () -> !core().stream().allMatch(Run::isBelowStable));
+        // If an epoch has just begun, or all have just restarted, no replica shows yet how far it had got.
+        runUntil(world.now() + CATCH_UP_NANOS, () -> core().stream().anyMatch(this::isBack));
         sampleAll();
         world.finish();
         // The other checkers have judged the end first, because they want to see all correct replicas up.
@@ -252,6 +264,10 @@ final class Run {
             }
         }
         return true;
+    }
+
+    private boolean isBack(SimReplica replica) {
+        return !isBelowStable(replica) && executed(replica) >= farthestExecuted;
     }
 
     /** As after a restart, or at the beginning of an epoch, until the state is back. */

@@ -88,6 +88,17 @@ final class RegressionSeedsTest {
         requireSituation(hasState.values().stream().filter(has -> has).count() == 1);
     }
 
+    /** All replicas crash as the last client gets its result. They are level at once, but have yet to execute that request again. */
+    @Test
+    void aRunMayEndJustAfterAllHaveRestarted() {
+        run(Simulation.ofRegisters(), 1909);
+
+        long lastResult =
+                all(Completed.class).mapToLong(Completed::atNanos).max().orElseThrow();
+        requireSituation(
+                all(Began.class).filter(began -> began.atNanos() >= lastResult).count() == 4);
+    }
+
     /** The liar stays a member, but the number of its machine is no id any more. Mild runs have no such liars. */
     @Test
     @Tag("long")
