@@ -429,6 +429,7 @@ public final class ClientProtocol {
         request.keep(reply);
         Answer agreed = request.agreed(replyQuorum);
         if (agreed == null) {
+            wholes.onDisagreement(request, effects);
             return;
         }
         if (request.state != Outstanding.State.EXECUTED && !id.isQuestion()) {

@@ -48,6 +48,13 @@ final class WholeResults {
         }
     }
 
+    /** Too few replies agree. If enough did before, a replica has taken its word back, as one does that keeps the result no longer. */
+    void onDisagreement(Outstanding request, List<ClientEffect> effects) {
+        if (request.state == Outstanding.State.EXECUTED) {
+            askNext(request, effects);
+        }
+    }
+
     /** @param request null if it is not outstanding any more */
     void onTimer(Outstanding request, List<ClientEffect> effects) {
         if (request != null && !request.wholeAwaited.isEmpty()) {

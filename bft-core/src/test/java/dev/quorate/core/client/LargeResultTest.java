@@ -1,5 +1,7 @@
 package dev.quorate.core.client;
 
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,17 @@ class LargeResultTest {
         client.hedgeEndsAfter(20).nothingElse();
         client.retryTimerFires().sendsToAll(1, "a").nothingElse();
         completes(client.replies(2, 1, "large"));
+    }
+
+    @Test
+    void ifOneNoLongerKeepsTheResultTheNextIsAskedAtOnce() {
+        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.hedgeEndsAfter(5).sends(1, 1, "a").nothingElse();
+        RequestId id = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
+
+        client.repliesTo(1, 0, id, Result.error(Result.Outcome.NUMBER_TOO_OLD))
+                .sends(2, 1, "a")
+                .nothingElse();
     }
 
     @Test
