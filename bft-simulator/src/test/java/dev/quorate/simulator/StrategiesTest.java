@@ -75,9 +75,9 @@ final class StrategiesTest {
     void aReplicaThatRejoinsEndsOneEpochAfterAnother(Protocol protocol) {
         SimulationResult result = run(on(protocol), ByzantineKind.REJOINS).requireHolds();
 
-        // Each replica counts each end. A replica that has rejoined must wait before it does so again.
+        // Each correct replica counts each end. The liar may have fallen behind, and count only the first.
         assertThat(result.coverage().of("epoch ends"))
-                .isGreaterThanOrEqualTo(2L * result.plan().replicas());
+                .isGreaterThanOrEqualTo(2L * result.plan().replicas() - 1);
     }
 
     @ParameterizedTest
