@@ -51,4 +51,23 @@ final class RepeatedViewChangeTest {
         cluster.tick(25);
         assertThat(cluster.executed(1)).hasSize(1);
     }
+
+    /** Its STATUS draws the repetition, and has become rare by then. */
+    @Test
+    void aPrimaryThatHasGatheredForLongGetsALostViewChangeInTime() {
+        LoopbackCluster cluster = new LoopbackCluster(TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults(), false));
+        cluster.cutOff(0);
+        cluster.cutOff(3);
+        cluster.lose((from, to, message) -> message instanceof ViewChange);
+        cluster.request(0, "x", 1, 2);
+        cluster.tick(20);
+        cluster.lose((from, to, message) -> false);
+        cluster.tick(45);
+
+        cluster.heal(3);
+        cluster.tick(30);
+
+        assertThat(cluster.executed(1)).hasSize(1);
+        assertThat(cluster.status(1).view()).isEqualTo(new View(1));
+    }
 }

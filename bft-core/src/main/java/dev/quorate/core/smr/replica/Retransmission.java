@@ -48,6 +48,7 @@ public final class Retransmission {
     private record Situation(
             View view,
             boolean active,
+            boolean gathering,
             SequenceNumber executed,
             SequenceNumber stable,
             SequenceNumber highestSeenElsewhere,
@@ -93,8 +94,7 @@ public final class Retransmission {
     /** A new channel: whatever was under way to and from this peer may be lost. */
     public void onConnected(ReplicaId peer) {
         if (parts.rejoins.isRejoinDelayed()) {
-            // Any message of an epoch that is over draws its HANDOVER. If that comes soon, it saves a renewal of the
-            // USIG.
+            // Any message of an epoch that is over draws its HANDOVER, which may save a renewal of the USIG.
             send(peer, parts.sealer.seal(new FetchCommitted(parts.self, parts.execution.executed())));
         } else {
             send(peer, progress.status());
@@ -144,6 +144,7 @@ public final class Retransmission {
         return new Situation(
                 parts.view(),
                 parts.synchronizer.isActive(),
+                parts.synchronizer.isGathering(),
                 parts.execution.executed(),
                 parts.window.low(),
                 highestSeenElsewhere,
