@@ -53,11 +53,13 @@ final class Health {
     }
 
     /** The engine has thrown what it does not declare. In the middle of a call, that must not pass for the service's exception. */
-    synchronized RuntimeException noteUnexpected(RuntimeException thrown) {
-        if (unexpected == null && !(thrown instanceof MapDamagedException)) {
-            unexpected = thrown;
+    synchronized RuntimeException noteUnexpected(Throwable thrown) {
+        RuntimeException fault =
+                thrown instanceof RuntimeException e ? e : new IllegalStateException("the map's engine failed", thrown);
+        if (unexpected == null && !(fault instanceof MapDamagedException)) {
+            unexpected = fault;
         }
-        return thrown;
+        return fault;
     }
 
     /** {@link #note} for the service's own tree. Once the map is lost, that tree's nodes may be missing for good reason. */

@@ -120,7 +120,7 @@ public final class MapStore implements Closeable {
         } catch (StoreException e) {
             health.noteUnlessLost(e);
             throw new UncheckedIOException(e);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | AssertionError e) {
             throw health.noteUnexpected(e);
         }
     }
@@ -384,6 +384,8 @@ public final class MapStore implements Closeable {
         } catch (StoreException e) {
             health.note(e);
             return Optional.empty();
+        } catch (RuntimeException | AssertionError e) {
+            throw health.noteUnexpected(e);
         }
     }
 
@@ -405,7 +407,7 @@ public final class MapStore implements Closeable {
                 throw health.noteUnexpected(e);
             }
             health.note(cause);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | AssertionError e) {
             throw health.noteUnexpected(e);
         }
         health.checkEngine();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
@@ -13,6 +14,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
@@ -125,13 +127,33 @@ class DamagedServiceTest {
         return new Event.StateDamaged(image.map().orElseThrow().node() + " does not match its digest");
     }
 
-    @Test
-    void anUncheckedExceptionOfTheEngineIsNoResultOfTheService() {
-        engine.bug = new IllegalStateException("a bug in the engine");
-        Operation operation = new Operation(new ClientId(0), AT.next(), KEY);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBugOfTheEngineIsNoResultOfTheService(boolean isAssertion) {
+        engine.bug = () -> {
+            if (isAssertion) {
+                throw new AssertionError("a bug");
+            }
+            throw new IllegalStateException("a bug");
+        };
+        Operation operation = new Operation(new ClientId(0), AT.next(), KEY)
+                .withRules(new CallRules(Versions.newestLevel(), Limits.defaults()));
 
-        assertThatThrownBy(() -> answersTo(new Effect.Execute(AT.next(), List.of(operation))))
-                .isSameAs(engine.bug);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> answersTo(new Effect.Execute(AT.next(), List.of(operation))))
+                .withStackTraceContaining("a bug");
+    }
+
+    @Test
+    void aBugOfTheEngineIsNotedWhenItServesOthers() {
+        engine.bug = () -> {
+            throw new IllegalStateException("a bug");
+        };
+        MapStore store = service.serviceMap().store();
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> store.find(image.map().orElseThrow().node()));
+        assertThat(store.isUsable()).isFalse();
     }
 
     @ParameterizedTest

@@ -16,8 +16,8 @@ final class OpenEngine implements StateEngine {
     NavigableMap<Bytes, Bytes> records = new TreeMap<>();
     NavigableMap<Bytes, Bytes> aside = new TreeMap<>();
     boolean isFull;
-    /** What reads throw; null if they work. */
-    RuntimeException bug;
+    /** Runs before each read, and may throw. */
+    Runnable bug = () -> {};
 
     int reads;
     int puts;
@@ -30,9 +30,7 @@ final class OpenEngine implements StateEngine {
     @Override
     public Optional<Bytes> get(Bytes key) {
         reads++;
-        if (bug != null) {
-            throw bug;
-        }
+        bug.run();
         return Optional.ofNullable(records.get(key));
     }
 
