@@ -426,10 +426,13 @@ public final class ClientProtocol {
             nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
             return;
         }
+        boolean retracts = request.isRetractedBy(reply);
         request.keep(reply);
         Answer agreed = request.agreed(replyQuorum);
+        if (retracts && (agreed == null || agreed.whole().isEmpty())) {
+            wholes.onRetracted(request, reply.replica(), effects);
+        }
         if (agreed == null) {
-            wholes.onDisagreement(request, effects);
             return;
         }
         if (request.state != Outstanding.State.EXECUTED && !id.isQuestion()) {

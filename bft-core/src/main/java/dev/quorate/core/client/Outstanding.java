@@ -59,6 +59,12 @@ final class Outstanding {
         wholeAwaited.clear();
     }
 
+    /** Whether the reply's sender has answered something else before. */
+    boolean isRetractedBy(Reply reply) {
+        Answer before = replies.get(reply.replica());
+        return before != null && !before.digest().equals(reply.answer().digest());
+    }
+
     /** Each replica's latest reply counts: one that has restarted may know more than before. */
     void keep(Reply reply) {
         replies.merge(

@@ -48,9 +48,9 @@ final class WholeResults {
         }
     }
 
-    /** Too few replies agree. If enough did before, a replica has taken its word back, as one does that keeps the result no longer. */
-    void onDisagreement(Outstanding request, List<ClientEffect> effects) {
-        if (request.state == Outstanding.State.EXECUTED) {
+    /** A replica has taken its word back, as one does that keeps the result no longer. Waiting for it is pointless. */
+    void onRetracted(Outstanding request, ReplicaId replica, List<ClientEffect> effects) {
+        if (request.wholeAwaited.containsKey(replica)) {
             askNext(request, effects);
         }
     }

@@ -5,6 +5,8 @@ import dev.quorate.core.message.Result;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Results that one replica sends whole, and the others by their digest (Castro and Liskov 1999, section 5.1). Of request 1
@@ -55,8 +57,19 @@ class LargeResultTest {
     }
 
     @Test
-    void ifOneNoLongerKeepsTheResultTheNextIsAskedAtOnce() {
-        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+    void aLiarThatWasNotAskedMakesTheClientAskNobody() {
+        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(3, 1, "large");
+
+        client.repliesByDigest(3, 1, "other").nothingElse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void ifOneNoLongerKeepsTheResultTheNextIsAskedAtOnce(int vouching) {
+        client.waits(5);
+        for (int replica = 1; replica <= vouching; replica++) {
+            client.repliesByDigest(replica, 1, "large");
+        }
         client.hedgeEndsAfter(5).sends(1, 1, "a").nothingElse();
         RequestId id = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
 
