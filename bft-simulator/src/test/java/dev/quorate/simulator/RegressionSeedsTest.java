@@ -91,7 +91,12 @@ final class RegressionSeedsTest {
     /** All replicas crash as the last client gets its result. They are level at once, but have yet to execute that request again. */
     @Test
     void aRunMayEndJustAfterAllHaveRestarted() {
-        run(Simulation.ofRegisters(), 1909);
+        run(
+                Simulation.ofRegisters()
+                        .reduced(Reduction.NONE
+                                .withFaults(Set.of(3, 5, 14, 16, 17))
+                                .withOperations(23)),
+                1909);
 
         long lastResult =
                 all(Completed.class).mapToLong(Completed::atNanos).max().orElseThrow();
