@@ -59,6 +59,10 @@ final class RegressionSeedsTest {
         return observations.stream().filter(kind::isInstance).map(kind::cast);
     }
 
+    private long lastResultNanos() {
+        return all(Completed.class).mapToLong(Completed::atNanos).max().orElseThrow();
+    }
+
     private void requireSituation(boolean isReached) {
         assertThat(isReached)
                 .withFailMessage(
@@ -98,10 +102,10 @@ final class RegressionSeedsTest {
                                 .withOperations(23)),
                 1909);
 
-        long lastResult =
-                all(Completed.class).mapToLong(Completed::atNanos).max().orElseThrow();
-        requireSituation(
-                all(Began.class).filter(began -> began.atNanos() >= lastResult).count() == 4);
+        long restarts = all(Began.class)
+                .filter(began -> began.atNanos() >= lastResultNanos())
+                .count();
+        requireSituation(restarts == 4);
     }
 
     /** The liar stays a member, but the number of its machine is no id any more. Mild runs have no such liars. */
@@ -124,12 +128,10 @@ final class RegressionSeedsTest {
     void aReplicaThatJoinsLateHasItsTimeToCatchUp() {
         run(mild(MINBFT).manyChanges(), 86940);
 
-        long lastResult =
-                all(Completed.class).mapToLong(Completed::atNanos).max().orElseThrow();
         Began lastChange = all(Began.class)
                 .max(comparingLong(began -> began.config().epoch().number()))
                 .orElseThrow();
-        requireSituation(lastChange.atNanos() - lastResult > TimeUnit.SECONDS.toNanos(20));
+        requireSituation(lastChange.atNanos() - lastResultNanos() > TimeUnit.SECONDS.toNanos(20));
     }
 
     /** A replica begins to use its counter when the others are back in PBFT. Then the cluster changes to MinBFT again. */

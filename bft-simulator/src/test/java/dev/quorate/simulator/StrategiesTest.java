@@ -3,6 +3,7 @@ package dev.quorate.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
@@ -18,13 +19,18 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -73,11 +79,20 @@ final class StrategiesTest {
     @EnumSource
     @Tag("long")
     void aReplicaThatRejoinsEndsOneEpochAfterAnother(Protocol protocol) {
-        SimulationResult result = run(on(protocol), ByzantineKind.REJOINS).requireHolds();
+        Map<ReplicaId, Set<Epoch>> epochs = new TreeMap<>();
+        Simulation watched = on(protocol)
+                .watchedBy(world -> world.observe(observation -> {
+                    if (observation instanceof Observation.Began began) {
+                        epochs.computeIfAbsent(began.replica(), replica -> new HashSet<>())
+                                .add(began.config().epoch());
+                    }
+                }));
 
-        // Each correct replica counts each end. The liar may have fallen behind, and count only the first.
-        assertThat(result.coverage().of("epoch ends"))
-                .isGreaterThanOrEqualTo(2L * result.plan().replicas() - 1);
+        RunPlan plan = run(watched, ByzantineKind.REJOINS).requireHolds().plan();
+
+        for (int correct = 1; correct < plan.replicas(); correct++) {
+            assertThat(epochs.get(new ReplicaId(correct))).hasSizeGreaterThanOrEqualTo(3);
+        }
     }
 
     @ParameterizedTest

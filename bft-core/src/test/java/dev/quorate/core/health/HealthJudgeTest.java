@@ -106,7 +106,7 @@ class HealthJudgeTest {
     }
 
     @Test
-    void onANewConnectionNothingCountsBeforeAStatus() {
+    void onANewConnectionOnlyAStatusRenewsThePeersGracePeriod() {
         next(0, 0, 0);
         judge.connected(id(2));
         assertThat(after(5, 0, 0)).isEqualTo(READY);

@@ -16,13 +16,12 @@ import static dev.quorate.core.pbft.ViewMessages.fetch;
 import static dev.quorate.core.pbft.ViewMessages.newView;
 import static dev.quorate.core.pbft.ViewMessages.prepared;
 import static dev.quorate.core.pbft.ViewMessages.stable;
+import static dev.quorate.core.pbft.ViewMessages.statusIn;
 import static dev.quorate.core.pbft.ViewMessages.viewChange;
 import static dev.quorate.core.pbft.ViewMessages.wish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -30,7 +29,6 @@ import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
-import dev.quorate.core.message.Status;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
@@ -54,12 +52,8 @@ class RecoveryTest {
 
         assertThat(backup.status().view()).isEqualTo(new View(5));
         backup.on(prePrepare(5, 1, batch)).nothingElse();
-        backup.after(waitsIn(3, 5));
-        assertThat(backup.on(waitsIn(1, 5)).sent(ViewChange.class)).containsExactly(viewChange(2, 5));
-    }
-
-    private static Status waitsIn(int from, long view) {
-        return new Status(new ReplicaId(from), new View(view), true, SequenceNumber.ZERO, SequenceNumber.ZERO);
+        backup.after(statusIn(3, 5, true));
+        backup.on(statusIn(1, 5, true)).startsTimer().sends(1, viewChange(2, 5)).nothingElse();
     }
 
     @Test

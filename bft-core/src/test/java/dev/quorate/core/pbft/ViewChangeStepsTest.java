@@ -15,6 +15,7 @@ import static dev.quorate.core.pbft.ViewMessages.fetch;
 import static dev.quorate.core.pbft.ViewMessages.newView;
 import static dev.quorate.core.pbft.ViewMessages.prepared;
 import static dev.quorate.core.pbft.ViewMessages.stable;
+import static dev.quorate.core.pbft.ViewMessages.statusIn;
 import static dev.quorate.core.pbft.ViewMessages.viewChange;
 import static dev.quorate.core.pbft.ViewMessages.wish;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -340,10 +341,6 @@ class ViewChangeStepsTest {
         backup.afterTicks(1).on(statusIn(1, 1, true)).sends(1, viewChange(2, 1)).nothingElse();
         assertThat(backup.afterTicks(1).on(statusIn(1, 5, true)).sent(ViewChange.class))
                 .isEmpty();
-    }
-
-    private static Status statusIn(int from, long view, boolean waits) {
-        return new Status(new ReplicaId(from), new View(view), waits, seq(0), seq(0));
     }
 
     // --- the store

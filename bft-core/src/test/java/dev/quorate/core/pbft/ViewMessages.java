@@ -6,6 +6,7 @@ import static dev.quorate.core.pbft.Steps.prepare;
 import static dev.quorate.core.pbft.Steps.seq;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -18,6 +19,7 @@ import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.Status;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.crypto.Digest;
 import java.util.List;
@@ -82,5 +84,9 @@ final class ViewMessages {
 
     static FetchBatch fetch(int from, long at, Batch batch) {
         return new FetchBatch(new ReplicaId(from), seq(at), batch.digest());
+    }
+
+    static Status statusIn(int from, long view, boolean waits) {
+        return new Status(new ReplicaId(from), new View(view), waits, SequenceNumber.ZERO, SequenceNumber.ZERO);
     }
 }

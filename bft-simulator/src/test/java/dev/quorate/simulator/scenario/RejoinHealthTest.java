@@ -4,11 +4,9 @@ import static dev.quorate.simulator.scenario.Scripts.LATER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
-import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SignedChange;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
 import java.time.Duration;
@@ -22,17 +20,12 @@ final class RejoinHealthTest {
     private static final int VICTIM = 2;
     private static final ReplicaId ID = new ReplicaId(VICTIM);
 
-    private final Scenario scenario = Scripts.tolerating(1, Protocol.MINBFT, CoreFactory.PRODUCTION)
-            .limit(Limit.CHECKPOINT_INTERVAL, 4)
-            .limit(Limit.WINDOW, 8)
+    private final Scenario scenario = RejoinScripts.small(1, Protocol.MINBFT, CoreFactory.PRODUCTION)
             .clients(2)
             .start();
 
     private void warmUp() {
-        for (int i = 0; i < 5; i++) {
-            scenario.client(0).invoke("add x 1");
-            scenario.runUntil(scenario.client(0)::isIdle, LATER);
-        }
+        RejoinScripts.execute(scenario, 5);
         scenario.runFor(Duration.ofSeconds(3));
         assertThat(working()).contains(ID);
     }
@@ -43,10 +36,7 @@ final class RejoinHealthTest {
 
     private void askForChange() {
         ClusterChange change = ClusterChange.of(scenario.config(0)).limit(Limit.PIPELINE_DEPTH, 2);
-        List<Identity> all = change.inForce().replicas().stream()
-                .map(replica -> scenario.identity(replica.port() - 1))
-                .toList();
-        scenario.client(1).change(SignedChange.of(change.inForce(), change.next(), all));
+        scenario.client(1).change(RejoinScripts.sign(scenario, change));
     }
 
     /** Its peers notice, as they do when a process ends. */

@@ -66,7 +66,7 @@ final class RejoinScenariosTest {
     }
 
     @Test
-    void aReplicaWithAnOldConfigurationRenewsItsUsigOnlyForTheCurrentEpoch() {
+    void aReplicaThatLearnsOfAChangeBeforeItsFirstTickRenewsItsUsigOnce() {
         RejoinScripts.afterAMissedChange(CoreFactory.PRODUCTION);
     }
 }

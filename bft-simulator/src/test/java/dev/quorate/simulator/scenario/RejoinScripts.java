@@ -33,13 +33,13 @@ public final class RejoinScripts {
 
     private RejoinScripts() {}
 
-    private static Scenario.Builder small(int f, Protocol protocol, CoreFactory cores) {
+    static Scenario.Builder small(int f, Protocol protocol, CoreFactory cores) {
         return Scripts.tolerating(f, protocol, cores)
                 .limit(Limit.CHECKPOINT_INTERVAL, 4)
                 .limit(Limit.WINDOW, 8);
     }
 
-    private static void execute(Scenario scenario, int operations) {
+    static void execute(Scenario scenario, int operations) {
         for (int i = 0; i < operations; i++) {
             scenario.client(0).invoke("add x 1");
             scenario.runUntil(scenario.client(0)::isIdle, LATER);
@@ -242,7 +242,7 @@ public final class RejoinScripts {
                 .isEqualTo(1);
     }
 
-    private static SignedChange sign(Scenario scenario, ClusterChange change) {
+    static SignedChange sign(Scenario scenario, ClusterChange change) {
         List<Identity> all = change.inForce().replicas().stream()
                 .map(replica -> scenario.identity(replica.port() - 1))
                 .toList();
