@@ -426,8 +426,7 @@ public final class ClientProtocol {
             nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
             return;
         }
-        boolean retracts = request.isRetractedBy(reply);
-        request.keep(reply);
+        boolean retracts = request.keep(reply);
         Answer agreed = request.agreed(replyQuorum);
         if (retracts && (agreed == null || agreed.whole().isEmpty())) {
             wholes.onRetracted(request, reply.replica(), effects);

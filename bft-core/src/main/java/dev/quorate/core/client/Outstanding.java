@@ -59,19 +59,19 @@ final class Outstanding {
         wholeAwaited.clear();
     }
 
-    /** Whether the reply's sender has answered something else before. */
-    boolean isRetractedBy(Reply reply) {
+    /**
+     * Each replica's latest reply counts: one that has restarted may know more than before.
+     *
+     * @return whether its sender has answered something else before
+     */
+    boolean keep(Reply reply) {
+        Answer now = reply.answer();
         Answer before = replies.get(reply.replica());
-        return before != null && !before.digest().equals(reply.answer().digest());
-    }
-
-    /** Each replica's latest reply counts: one that has restarted may know more than before. */
-    void keep(Reply reply) {
-        replies.merge(
-                reply.replica(),
-                reply.answer(),
-                (before, now) ->
-                        before.digest().equals(now.digest()) && now.whole().isEmpty() ? before : now);
+        boolean repeats = before != null && before.digest().equals(now.digest());
+        if (!repeats || now.whole().isPresent()) {
+            replies.put(reply.replica(), now);
+        }
+        return before != null && !repeats;
     }
 
     /** An answer that {@code quorum} replicas have given, with the whole result if any of them sent it. Null if there is none. */

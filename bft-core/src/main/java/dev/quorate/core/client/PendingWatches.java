@@ -73,9 +73,10 @@ final class PendingWatches {
         private long retries;
         private long silentRetries;
 
-        /** Whether {@code n-f} replicas have reported, and whether it waits for that even after its caller's wait. */
+        /** Whether {@code n-f} replicas have reported. */
         private boolean isAnswered;
 
+        /** Whether it waits for their reports even after its caller's wait. */
         private boolean isPatient;
 
         private Open(ClientEvent.Watch wish) {

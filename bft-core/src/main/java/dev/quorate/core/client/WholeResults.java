@@ -48,7 +48,7 @@ final class WholeResults {
         }
     }
 
-    /** A replica has taken its word back, as one does that keeps the result no longer. Waiting for it is pointless. */
+    /** A replica has changed its answer, for example because it no longer keeps the result. Waiting for it is pointless. */
     void onRetracted(Outstanding request, ReplicaId replica, List<ClientEffect> effects) {
         if (request.wholeAwaited.containsKey(replica)) {
             askNext(request, effects);

@@ -100,7 +100,7 @@ public final class HealthJudge {
                 * Math.max(
                         SECOND, next.limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos());
         peers.keySet().removeIf(number -> next.replicaNumbered(number).isEmpty());
-        // The epoch may have ended for another reason than their REJOINs. They count again with their next STATUS.
+        // Peers that were rejoining may still be: a change also ends an epoch. Each counts again with its next STATUS.
         peers.keySet().removeAll(rejoiningUntil.keySet());
         rejoiningUntil.clear();
     }
