@@ -93,10 +93,10 @@ public interface BftClient extends AutoCloseable {
      * for the result. To keep watching, call again with the result's position.
      *
      * <p>The future completes as soon as there is a change after {@code after}, or without changes when {@code wait} has passed, or
-     * with {@linkplain MapChanges#hasGap a gap} if the replicas no longer remember the changes. If they do not answer, it ends up
-     * to two {@code clientRetryMillis} after {@code wait}, without changes. If their answers then come late, the next call with that
-     * position waits for its own answers. Cancelling the future ends the wait. It completes on a thread of the client, so callbacks
-     * have to return quickly.
+     * with {@linkplain MapChanges#hasGap a gap} if the replicas no longer remember the changes. If they do not answer, it completes
+     * without changes, at most two {@code clientRetryMillis} after {@code wait}. If their answers then come late, the next call with
+     * that position waits for its own answers. Cancelling the future ends the wait. It completes on a thread of the client, so
+     * callbacks have to return quickly.
      *
      * <p>It fails with an {@link InvocationException}. {@link InvocationException.Reason#REFUSED} means that the service does not
      * {@linkplain MapService#mayWatch allow} the watch, or has no map. {@link InvocationException.Reason#OVERLOADED} means that too

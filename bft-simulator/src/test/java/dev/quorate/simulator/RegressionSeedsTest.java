@@ -102,9 +102,9 @@ final class RegressionSeedsTest {
                                 .withOperations(23)),
                 1909);
 
-        long restarts = all(Began.class)
-                .filter(began -> began.atNanos() >= lastResultNanos())
-                .count();
+        long lastResult = lastResultNanos();
+        long restarts =
+                all(Began.class).filter(began -> began.atNanos() >= lastResult).count();
         requireSituation(restarts == 4);
     }
 

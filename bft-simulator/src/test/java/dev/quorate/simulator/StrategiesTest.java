@@ -90,6 +90,7 @@ final class StrategiesTest {
 
         RunPlan plan = run(watched, ByzantineKind.REJOINS).requireHolds().plan();
 
+        // Replica 0 is the liar. Each of the others has seen two epochs end, so it has begun three.
         for (int correct = 1; correct < plan.replicas(); correct++) {
             assertThat(epochs.get(new ReplicaId(correct))).hasSizeGreaterThanOrEqualTo(3);
         }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 final class LateAnswers {
     private record Place(KeyRange range, SequenceNumber position) {}
 
-    /** The first and the last watch that have ended in one place, and who has answered any watch from the one to the other. */
+    /** The lowest and highest ticket of the watches that ended in one place, and who has answered any ticket in that span. */
     private static final class Ended {
         private long first = Long.MAX_VALUE;
         private long last = Long.MIN_VALUE;

@@ -100,7 +100,7 @@ public final class HealthJudge {
                 * Math.max(
                         SECOND, next.limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos());
         peers.keySet().removeIf(number -> next.replicaNumbered(number).isEmpty());
-        // Peers that were rejoining may still be: a change also ends an epoch. Each counts again with its next STATUS.
+        // If a change ended the epoch, a peer may still be rejoining. It counts again with its next STATUS.
         peers.keySet().removeAll(rejoiningUntil.keySet());
         rejoiningUntil.clear();
     }

@@ -224,7 +224,7 @@ final class ViewChangeHandler {
         if (state.synchronizer.isActive()) {
             return order < 0 || (order == 0 && itWaits) ? Optional.ofNullable(newView) : Optional.empty();
         }
-        // Only the new primary needs it, and only with a quorum. The others learn the view from a STATUS.
+        // Only the new primary needs it, once a quorum has reached the view. Others learn the view from a STATUS.
         return order == 0 && peer.equals(state.primary()) && !state.synchronizer.isGathering()
                 ? Optional.ofNullable(viewChanges.get(state.self))
                 : Optional.empty();
