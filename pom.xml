@@ -412,7 +412,8 @@
       </modules>
       <properties>
         <excludedGroups/>
-        <test.compiler/>
+        <!-- With Java's own limits for inlining, most test JVMs end before the optimising compiler is done. -->
+        <test.compiler>-XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80</test.compiler>
         <test.collector>-XX:+UseParallelGC</test.collector>
       </properties>
       <build>
