@@ -14,26 +14,39 @@ import org.junit.jupiter.api.Test;
 
 class LateAnswersTest {
     private static final SequenceNumber AT = new SequenceNumber(10);
+    private static final int POLLERS = Watch.MAX_PER_SESSION;
+    /** How many rounds the answers take. */
+    private static final int LAG = 3;
+
+    private final LateAnswers late = new LateAnswers();
 
     @Test
     void asManyPollersAsASessionMayHaveGetFurtherOnASlowLink() {
-        assertThat(patient(Watch.MAX_PER_SESSION, 3)).isEqualTo(Watch.MAX_PER_SESSION);
-    }
-
-    /** How many calls wait for their answers. Each ends after a retry and is continued at once. Its answers come during the round {@code lag} later. */
-    private static int patient(int pollers, int lag) {
-        LateAnswers late = new LateAnswers();
         int patient = 0;
         for (int round = 0; round < 10 && patient == 0; round++) {
-            for (int i = 0; round >= lag && i < pollers; i++) {
-                for (int replica = 0; replica < 4; replica++) {
-                    late.add(wish(round - lag, i).ticket(), new ReplicaId(replica));
-                }
+            if (round >= LAG) {
+                answerAll(round - LAG);
             }
-            for (int i = 0; i < pollers; i++) {
-                late.expect(wish(round, i), AT, Set.of());
-                patient += late.take(wish(round + 1, i), 3) ? 1 : 0;
+            patient = continueAll(round);
+        }
+
+        assertThat(patient).isEqualTo(POLLERS);
+    }
+
+    private void answerAll(int round) {
+        for (int poller = 0; poller < POLLERS; poller++) {
+            for (int replica = 0; replica < 4; replica++) {
+                late.add(wish(round, poller).ticket(), new ReplicaId(replica));
             }
+        }
+    }
+
+    /** Ends each poller's call without an answer, and begins its next. Returns how many of those wait for their answers. */
+    private int continueAll(int round) {
+        int patient = 0;
+        for (int poller = 0; poller < POLLERS; poller++) {
+            late.expect(wish(round, poller), AT, Set.of());
+            patient += late.take(wish(round + 1, poller), 3) ? 1 : 0;
         }
         return patient;
     }
