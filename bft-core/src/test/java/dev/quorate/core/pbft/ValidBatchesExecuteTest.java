@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * commit every valid batch, whether the real one votes for it or not. Set {@code -Dbatches.seeds} for a longer search.
  */
 @Tag("slow")
+@Tag("partly-long")
 class ValidBatchesExecuteTest {
     private static final int REAL = 4;
     private static final int INTERVAL = 4;

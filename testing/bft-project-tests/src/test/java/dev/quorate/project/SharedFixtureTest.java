@@ -49,6 +49,10 @@ class SharedFixtureTest {
                         "result.get(10, TimeUnit.SECONDS)",
                         "A busy machine exceeds short limits. Wait without one: the whole test has a limit"),
                 new Rule(
+                        "(?s)\\A(?!.*\"partly-long\").*quorate\\.test\\.long",
+                        "Boolean.getBoolean(\"quorate.test.long\") ? 8 : 2",
+                        ".ci/evidence would leave out the long part. Use @FirstCasesInGate, or the tag partly-long"),
+                new Rule(
                         "Replica\\.builder\\(|<Replica> \\w+ = new |Replica\\[]",
                         "List<Replica> replicas = new ArrayList<>();",
                         "Replicas that a test starts by itself can leak, or halt unnoticed. Use TestCluster",
@@ -70,7 +74,7 @@ class SharedFixtureTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    void noTestHasItsOwnClusterPortsOrLimits(Rule rule) {
+    void testsUseTheSharedFixture(Rule rule) {
         assertThat(rule.isBrokenBy(rule.example())).isTrue();
         assertThat(TESTS.stream()
                         .filter(test -> rule.isBrokenBy(test.text()))

@@ -4,6 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -13,6 +14,7 @@ import org.junit.platform.engine.UniqueId;
 /** Marks a slow parameterised test. The gate runs only its first cases, and {@code -Plong} runs all. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
+@Tag("partly-long")
 @ExtendWith(FirstCasesInGate.Condition.class)
 public @interface FirstCasesInGate {
     /** How many cases the gate runs. */
