@@ -69,7 +69,9 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    /** A busy machine takes more than a minute to start four JVMs. A replica that ends is reported at once. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
     private static final Duration ROUND = Duration.ofMillis(500);
 
     private final KvFolder folder;
