@@ -105,6 +105,23 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- Most of these tests run a cluster of processes. More than two at a time end no sooner, and starve those that start. -->
+      <id>long</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
+                <junit.jupiter.execution.parallel.config.fixed.max-pool-size>2</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <!-- target/kv.jar beside target/lib with all that it needs: java -jar target/kv.jar works, and so does ./kv. -->
