@@ -106,7 +106,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Most of these tests run a cluster of processes. More than two at a time end no sooner, and starve those that start. -->
+      <!-- Most of these tests run a cluster of processes. Running more than two at once saves no time, and starves replicas that are starting. -->
       <id>long</id>
       <build>
         <plugins>

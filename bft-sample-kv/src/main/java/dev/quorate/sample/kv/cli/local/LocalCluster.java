@@ -69,7 +69,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** A busy machine takes more than a minute to start four JVMs. A replica that ends is reported at once. */
+    /** A busy machine can need over a minute to start four JVMs. If a replica exits, the wait fails at once. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration ROUND = Duration.ofMillis(500);
