@@ -53,8 +53,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * had a limit changed instead of a restart, and was killed. The clusters of {@code 3ca4e206} are at level 2, with their entries in the
  * map. They were killed in the first epoch, with the last five to seven writes in the log only.
  *
- * <p>The clusters of {@code 4b9e4098} are at level 3, with a budget for calls, a quota and a revoked client. Their first and last writes
- * had a key. They were killed five writes after {@code sample.backup} was taken.
+ * <p>The clusters of {@code 4b9e4098} and {@code dcca7163} are at level 3, with a budget for calls, a quota and a revoked client.
+ * Their first and last writes had a key. They were killed five writes after {@code sample.backup} was taken.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -95,7 +95,9 @@ class EarlierReleasesTest {
                 "c7b98b14-pbft-map",
                 "8af98cb2-minbft-level-2",
                 "4b9e4098-pbft",
-                "4b9e4098-minbft"
+                "4b9e4098-minbft",
+                "dcca7163-pbft",
+                "dcca7163-minbft"
             })
     @FirstCasesInGate(3)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
@@ -151,7 +153,7 @@ class EarlierReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4b9e4098-minbft", "4b9e4098-pbft"})
+    @ValueSource(strings = {"dcca7163-minbft", "dcca7163-pbft", "4b9e4098-minbft", "4b9e4098-pbft"})
     @FirstCasesInGate
     void whatLevel3HasAddedIsThere(String release) throws Exception {
         KvFolder folder = unpack(release);
