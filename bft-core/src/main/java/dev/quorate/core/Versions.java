@@ -12,7 +12,7 @@ public record Versions(int level, int service) {
     public static final Versions FIRST = new Versions(1, 0);
 
     private static final int OLDEST_LEVEL = 1;
-    private static final int NEWEST_LEVEL = 3;
+    private static final int NEWEST_LEVEL = 4;
 
     /** What a level adds. Later releases add constants. */
     public enum Feature {

@@ -344,7 +344,15 @@ public final class Simulation {
             return Versions.FIRST;
         }
         Randomness random = seed.stream("swarm: level");
-        return random.chance(0.5) ? newest : new Versions(random.between(1, newest.level() - 1), 0);
+        if (random.chance(0.5)) {
+            return newest;
+        }
+        // The earlier levels are equally likely. A new one leaves most seeds at the level that they had.
+        int level = random.between(1, 2);
+        for (int later = 3; later < newest.level(); later++) {
+            level = random.chance(1.0 / later) ? later : level;
+        }
+        return new Versions(level, 0);
     }
 
     private List<Checker> checkers(World world, RunPlan plan) {

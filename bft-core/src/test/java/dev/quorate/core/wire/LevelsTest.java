@@ -81,11 +81,14 @@ class LevelsTest {
     @Test
     void noLevelIsEdited() throws IOException {
         List<String> digests = new ArrayList<>();
-        for (int level = 1; level <= Versions.newestLevel(); level++) {
+        for (int level = 1; level <= SEALED.size(); level++) {
             digests.add(Digest.sha256(String.join("\n", lines(level)).getBytes(StandardCharsets.UTF_8))
                     .toHex());
         }
         assertThat(digests).as(ADVICE).isEqualTo(SEALED);
+        assertThat(Versions.newestLevel())
+                .as("only the newest level may be unsealed")
+                .isLessThanOrEqualTo(SEALED.size() + 1);
     }
 
     @Test

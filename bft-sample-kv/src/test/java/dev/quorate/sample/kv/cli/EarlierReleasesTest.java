@@ -133,22 +133,23 @@ class EarlierReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3ca4e206-pbft", "3ca4e206-minbft"})
+    @ValueSource(strings = {"dcca7163-pbft", "dcca7163-minbft", "3ca4e206-pbft", "3ca4e206-minbft"})
     @FirstCasesInGate
     void theLevelIsRaisedRightAfterTheUpgrade(String release) throws Exception {
         KvFolder folder = unpack(release);
         start(folder);
         try (KvClient kv = connect(folder)) {
             await(kv.size());
-            Cli.Ended raised = Cli.run("upgrade", "level", directory.toString(), "3");
+            int next = folder.config().versions().level() + 1;
+            Cli.Ended raised = Cli.run("upgrade", "level", directory.toString(), String.valueOf(next));
             assertThat(raised.exitCode()).as("%s", raised).isZero();
-            await(kv.put(bytes("new"), bytes("at level 3")));
+            await(kv.put(bytes("new"), bytes("at the next level")));
         }
 
         restart(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
-            assertThat(await(kv.get(bytes("new")))).contains(bytes("at level 3"));
+            assertThat(await(kv.get(bytes("new")))).contains(bytes("at the next level"));
         }
     }
 
