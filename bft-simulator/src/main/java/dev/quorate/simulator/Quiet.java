@@ -29,6 +29,7 @@ final class Quiet {
             MessageType.STATUS,
             MessageType.MIN_STATUS,
             MessageType.CHECKPOINT,
+            MessageType.CROSS_CHECK,
             MessageType.FETCH_LOG,
             MessageType.FETCH_COMMITTED,
             MessageType.COMMITTED);

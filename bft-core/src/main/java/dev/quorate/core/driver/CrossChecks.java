@@ -26,7 +26,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares this replica's service with those of its peers, in one epoch. A peer with other declarations is not listened to, so it
@@ -34,8 +33,7 @@ import org.slf4j.LoggerFactory;
  * Any <i>f</i> peers may lie, so a trouble needs more of them. For the rounds, unless a method says otherwise.
  */
 final class CrossChecks {
-    private static final Logger LOG = LoggerFactory.getLogger(CrossChecks.class);
-
+    private final Logger log;
     private final ClusterConfig config;
     private final ReplicaCore core;
     private final boolean isInForce;
@@ -52,7 +50,7 @@ final class CrossChecks {
     /** A liar could change its declarations for ever, so the log names each peer once. */
     private final Set<ReplicaId> warned = new TreeSet<>();
 
-    private Optional<Trouble> stall = Optional.empty();
+    private volatile Optional<Trouble> stall = Optional.empty();
     private SequenceNumber logged = SequenceNumber.ZERO;
     private volatile Optional<Trouble> trouble = Optional.empty();
 
@@ -63,14 +61,15 @@ final class CrossChecks {
      */
     private record Difference(SequenceNumber at, boolean isExact, Optional<NamedCall> call, Optional<Bytes> key) {}
 
-    CrossChecks(ClusterConfig config, ReplicaCore core) {
+    CrossChecks(ClusterConfig config, ReplicaCore core, Logger log) {
+        this.log = log;
         this.config = config;
         this.core = core;
         this.isInForce = config.versions().has(Versions.Feature.CROSS_CHECKS);
         Map<String, String> declared =
                 new TreeMap<>(core.service().declarations(config.versions().service()));
         if (declared.size() > CrossCheck.MAX_DECLARATIONS) {
-            LOG.warn(
+            log.warn(
                     "The service has {} declarations. Replicas compare only the first {} by name: merge some",
                     declared.size(),
                     CrossCheck.MAX_DECLARATIONS);
@@ -85,6 +84,11 @@ final class CrossChecks {
         CRC32C checksum = new CRC32C();
         checksum.update(text.getBytes(StandardCharsets.UTF_8));
         return (int) checksum.getValue();
+    }
+
+    /** Whether a comparison has anything to send or to judge. On any thread. */
+    boolean hasWork() {
+        return isInForce || stall.isPresent();
     }
 
     // --- sending
@@ -140,7 +144,7 @@ final class CrossChecks {
         if (name.isEmpty()) {
             strangers.remove(peer);
         } else if (strangers.put(peer, name.get()) == null && warned.add(peer)) {
-            LOG.error(
+            log.error(
                     "{} does not work with {}, because their services have other settings or types: {}. Start both with the same ones. {}",
                     core.id(),
                     peer,
@@ -230,7 +234,7 @@ final class CrossChecks {
     /** Only the log has the key, because any client may ask for a status. */
     private void log(Difference split) {
         logged = split.at();
-        LOG.error(
+        log.error(
                 "{}: {}{}. These peers differ: {}. {}",
                 core.id(),
                 troubleOf(split),

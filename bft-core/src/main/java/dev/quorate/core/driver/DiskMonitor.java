@@ -5,12 +5,10 @@ import dev.quorate.core.storage.DiskUse;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Looks after a replica's store and USIG even while nothing is written: stops the replica if one is gone, and warns if room is short. Thread-safe. */
 public final class DiskMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
-
+    private final Logger log;
     private final ReplicaLifecycle lifecycle;
     private final Host host;
     private final UsigSteps usig;
@@ -24,9 +22,10 @@ public final class DiskMonitor {
         this.usig = usig;
         this.lifecycle = lifecycle;
         this.host = host;
+        this.log = host.log(DiskMonitor.class);
     }
 
-    /** A host calls this every few seconds. */
+    /** Begins an inspection, unless one is under way. {@link ReplicaDriver#tick} does this every few seconds. */
     public void inspect() {
         usig.inspect();
         if (isInspecting.compareAndSet(false, true)) {
@@ -42,7 +41,7 @@ public final class DiskMonitor {
     private void warnIfLow(DiskUse now) {
         if (now.isLow() && now.freeBytes() < warnedAt / 2) {
             warnedAt = now.freeBytes();
-            LOG.warn(
+            log.warn(
                     "{} is short of disk space: {}. Make room, or have clients delete data",
                     lifecycle.membership().self(),
                     now);

@@ -14,15 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A replica's health, for as long as the replica lives. The rounds feed the judge. Any other thread reads the last verdict
  * without waiting, and so also notices when no new one comes.
  */
 public final class HealthMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
-
+    private final Logger log;
     private final HealthJudge judge;
     private final LongSupplier clock;
     private final BooleanSupplier isRunning;
@@ -42,7 +40,9 @@ public final class HealthMonitor {
             LongSupplier clock,
             BooleanSupplier isRunning,
             ServiceSteps service,
-            LongSupplier usigOverdueNanos) {
+            LongSupplier usigOverdueNanos,
+            Logger log) {
+        this.log = log;
         this.judge = new HealthJudge(first, clock.getAsLong());
         this.clock = clock;
         this.isRunning = isRunning;
@@ -98,13 +98,13 @@ public final class HealthMonitor {
         logged = health;
         if (health.isReady()) {
             hasBeenReady = true;
-            LOG.info("{} is ready", self);
+            log.info("{} is ready", self);
         } else if (health == ReplicaHealth.BLOCKED || health == ReplicaHealth.HUNG) {
-            LOG.warn("{} is not ready ({}): {}", self, health.label(), blockage());
+            log.warn("{} is not ready ({}): {}", self, health.label(), blockage());
         } else if (hasBeenReady) {
-            LOG.warn("{} is not ready ({}): {}", self, health.label(), health.description());
+            log.warn("{} is not ready ({}): {}", self, health.label(), health.description());
         } else {
-            LOG.info("{} is not ready yet ({}): {}", self, health.label(), health.description());
+            log.info("{} is not ready yet ({}): {}", self, health.label(), health.description());
         }
     }
 

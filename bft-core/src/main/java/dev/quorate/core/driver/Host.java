@@ -1,9 +1,12 @@
 package dev.quorate.core.driver;
 
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a {@link ReplicaDriver} needs from its machine: time, threads and channels. Methods are called from the rounds, unless they
@@ -47,8 +50,18 @@ public interface Host {
     /** The replica has found its own state wrong, and the driver ends. */
     void halted(String reason);
 
-    /** The replica is no member of the next epoch, and the driver has ended. */
+    /** The replica was removed from the cluster, and the driver ends. From the rounds, or from a tick. */
     void removed();
+
+    /** The peers no longer know the replica's key, and the driver ends. From a tick. */
+    default void keyRefused(ConfigException advice) {
+        halted(advice.getMessage());
+    }
+
+    /** The log of one of the driver's parts. On any thread. */
+    default Logger log(Class<?> part) {
+        return LoggerFactory.getLogger(part);
+    }
 
     /** How many events a round takes at most from replicas and lanes. It takes half as many from clients. */
     default int longestRound() {

@@ -7,7 +7,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
 
-/** A replica's channels in one epoch. Whatever is sent may get lost. For the rounds, except {@link #figures}. */
+/** A replica's channels in one epoch. Whatever is sent may get lost. For the rounds, unless a method says otherwise. */
 public interface Network {
     /** What a host adds to a {@link ReplicaStatus}; the components are explained there. */
     record Figures(
@@ -22,6 +22,14 @@ public interface Network {
             this(connectedReplicas, 0, 0, 0, List.of(), false);
         }
     }
+
+    /**
+     * A peer's answer that this replica's key is no member's.
+     *
+     * @param epoch the code of the epoch that the peer claims to be in
+     * @param remembersRemoval whether the peer knows the key as that of a removed replica
+     */
+    record KeyRefusal(long epoch, boolean remembersRemoval) {}
 
     void send(ReplicaId to, Verified<? extends Message> message);
 
@@ -41,4 +49,17 @@ public interface Network {
 
     /** On any thread. */
     Figures figures();
+
+    /**
+     * Asks all peers whether they accept this replica's key, until {@link #stopAsking} or the end of the epoch. On any thread, and it
+     * must not wait for answers.
+     *
+     * @return the refusals so far, at most one of each peer
+     */
+    default List<KeyRefusal> askPeers() {
+        return List.of();
+    }
+
+    /** Ends the questions of {@link #askPeers}, if there are any, and forgets their answers. On any thread. */
+    default void stopAsking() {}
 }

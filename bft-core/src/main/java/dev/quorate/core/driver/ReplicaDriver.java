@@ -1,21 +1,28 @@
 package dev.quorate.core.driver;
 
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs a replica on a {@link Host}, through all its epochs. The host calls {@link #connect} and {@link #begin}, and then
- * {@link #runRound} whenever there is {@linkplain #hasWork work} or a round is {@linkplain #nextDueNanos due}.
+ * {@link #runRound} whenever there is {@linkplain #hasWork work} or a round is {@linkplain #nextDueNanos due}. It also calls {@link #tick}.
  *
  * <p>Those methods are <i>for the rounds</i>: for one thread at a time, which need not always be the same. If one of them throws,
  * the host has to {@link #end} the driver.
  */
 public final class ReplicaDriver {
+    /** How often a host calls {@link #tick}. */
+    public static final Duration TICK_PERIOD = Duration.ofSeconds(1);
+
+    private static final int TICKS_PER_INSPECTION = 3;
+
     private final ReplicaLifecycle lifecycle;
     private final Host host;
     private final ReplicaObserver observer;
@@ -29,6 +36,7 @@ public final class ReplicaDriver {
 
     private volatile boolean isStopping;
     private volatile boolean hasEnded;
+    private long ticks;
 
     /** The host closes the lifecycle, once the driver has ended and its lanes are idle. */
     public ReplicaDriver(ReplicaLifecycle lifecycle, Host host, ReplicaObserver observer) {
@@ -48,7 +56,12 @@ public final class ReplicaDriver {
         this.usig = new UsigSteps(lifecycle, host);
         this.disk = new DiskMonitor(lifecycle, host, usig);
         this.health = new HealthMonitor(
-                lifecycle.membership().config(), host::nanoTime, this::isRunning, service, usig::overdueNanos);
+                lifecycle.membership().config(),
+                host::nanoTime,
+                this::isRunning,
+                service,
+                usig::overdueNanos,
+                host.log(HealthMonitor.class));
     }
 
     // --- for the rounds
@@ -112,6 +125,40 @@ public final class ReplicaDriver {
         });
     }
 
+    // --- for a timer
+
+    /**
+     * Does all periodic work that is not the protocol's. The host calls this after {@link #connect}, and then once in each {@link
+     * #TICK_PERIOD}, on one thread at a time. It does not wait for the rounds, so it can report that they are blocked.
+     */
+    public void tick() {
+        if (!isRunning()) {
+            return;
+        }
+        health.logChange(lifecycle.membership().self());
+        crossCheck();
+        if (ticks++ % TICKS_PER_INSPECTION == 0) {
+            disk.inspect();
+        }
+        rounds.removal().tick(host.nanoTime()).ifPresent(this::dismiss);
+    }
+
+    /** The host hears the reason first, because its thread for the rounds may end as soon as the driver does. */
+    private void dismiss(RemovalWatch.Finding finding) {
+        if (finding == RemovalWatch.Finding.REMOVED) {
+            host.log(RemovalWatch.class)
+                    .info(
+                            "{} was removed from the cluster while it was away, and stops",
+                            lifecycle.membership().self());
+            host.removed();
+        } else {
+            host.keyRefused(new ConfigException(
+                    "the cluster has changed, and no longer knows its key. If it was removed, do not"
+                            + " start it again. If it got a new key, start it with that and the current cluster.yaml"));
+        }
+        end();
+    }
+
     // --- on any thread
 
     /** Whether a round would find something to do besides its timers. */
@@ -130,7 +177,7 @@ public final class ReplicaDriver {
         return rounds.recentStatus();
     }
 
-    /** Compares the service with those of the peers. A host calls this about once a second. */
+    /** Compares the service with those of the peers. Each {@link #tick} does this. */
     public void crossCheck() {
         rounds.crossCheck();
     }

@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs the protocol of one epoch in rounds. It has queues and timers of its own, so nothing that was meant for one epoch reaches the
@@ -52,6 +53,10 @@ public final class Rounds {
     private final List<Runnable> whenApplied = new ArrayList<>();
     private Network network;
     private EffectApplier applier;
+    private RemovalWatch removal;
+
+    /** Ticks go on while a round is blocked, and must not fill its queue. */
+    private final AtomicBoolean isComparisonQueued = new AtomicBoolean();
     /** Whether the protocol knows what time it is in this round. */
     private boolean clockIsRead;
 
@@ -71,7 +76,7 @@ public final class Rounds {
         this.host = driver.host();
         this.epoch = driver.lifecycle().current();
         this.protocol = epoch.core().protocol();
-        this.checks = new CrossChecks(epoch.membership().config(), epoch.core());
+        this.checks = new CrossChecks(epoch.membership().config(), epoch.core(), host.log(CrossChecks.class));
         this.lastStatus = protocol.status();
         this.roundNanos = host.nanoTime();
         this.lastStatusNanos = roundNanos;
@@ -96,7 +101,13 @@ public final class Rounds {
 
     /** Has a round send a CROSS-CHECK to each peer. */
     void crossCheck() {
-        post(new Work.Compare());
+        if (checks.hasWork() && isComparisonQueued.compareAndSet(false, true)) {
+            post(new Work.Compare());
+        }
+    }
+
+    RemovalWatch removal() {
+        return removal;
     }
 
     /** Has a round handle an event, such as the loss of a channel. */
@@ -188,6 +199,7 @@ public final class Rounds {
     void connect() throws IOException {
         network = host.enter(this);
         applier = new EffectApplier(driver, this, network, timers);
+        removal = new RemovalWatch(epoch.membership().config(), network, host.nanoTime());
     }
 
     /** The first round. No variable keeps its first event, which may hold whole states. */
@@ -238,6 +250,7 @@ public final class Rounds {
             whenApplied.add(happened.done());
             handle(happened.event());
         } else if (work instanceof Work.Compare) {
+            isComparisonQueued.set(false);
             checks.send(network, protocol.status().stable());
         } else if (work instanceof Work.Query query) {
             updateStatus();

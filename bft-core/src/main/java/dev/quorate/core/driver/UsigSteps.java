@@ -12,12 +12,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Has the USIG make the UIs that the protocol asks for, and measures it. Thread-safe. */
 public final class UsigSteps {
-    private static final Logger LOG = LoggerFactory.getLogger(UsigSteps.class);
-
+    private final Logger log;
     private final ReplicaLifecycle lifecycle;
     private final Host host;
     private final TaskQueue tasks = new TaskQueue();
@@ -35,6 +33,7 @@ public final class UsigSteps {
     UsigSteps(ReplicaLifecycle lifecycle, Host host) {
         this.lifecycle = lifecycle;
         this.host = host;
+        this.log = host.log(UsigSteps.class);
     }
 
     void certify(Effect.Certify wanted, Consumer<Event> answer) {
@@ -80,13 +79,13 @@ public final class UsigSteps {
 
     private void warnIfSpent(UsigBudget budget) {
         if (budget.isSpent() && !hasWarnedOfBudget) {
-            LOG.warn(
+            log.warn(
                     "{} has spent the budget of its USIG, so requests wait for the refill. Send fewer requests, or raise the budget with"
                             + " 'protocol DIR minbft --usig-setting'",
                     lifecycle.membership().self());
         }
         if (budget.isExhausted() && !hasWarnedOfReserve) {
-            LOG.warn(
+            log.warn(
                     "{} has spent the reserve of its USIG, so its votes wait too. Stop any replica that keeps failing, and raise the budget",
                     lifecycle.membership().self());
         }

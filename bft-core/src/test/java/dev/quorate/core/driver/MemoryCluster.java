@@ -60,6 +60,9 @@ final class MemoryCluster {
     void run(Duration time) {
         for (long end = clockMillis + time.toMillis(); clockMillis < end; clockMillis++) {
             clients.values().forEach(client -> client.driver.fireTimers());
+            if (clockMillis % ReplicaDriver.TICK_PERIOD.toMillis() == 0) {
+                replicas.values().forEach(machine -> machine.driver.tick());
+            }
             do {
                 while (!underWay.isEmpty()) {
                     underWay.remove().run();
@@ -107,7 +110,15 @@ final class MemoryCluster {
             inboxes.clear();
             replicas.values().remove(this);
             replicas.put(id, this);
+            replicas.values().stream().filter(other -> other != this).forEach(other -> {
+                greet(other);
+                other.greet(this);
+            });
             return this;
+        }
+
+        private void greet(Machine other) {
+            rounds.greeting().ifPresent(frame -> MemoryCluster.this.send(self, other.self, frame));
         }
 
         private void receive(Peer from, Bytes frame) {

@@ -131,6 +131,9 @@ final class EpochRun implements Network {
     void onChannel(Peer machine, boolean stands) {
         if (places.memberAt(machine).orElse(null) instanceof Peer.OfReplica peer) {
             boolean unused = stands ? lost.remove(machine) : lost.add(machine);
+            if (stands) {
+                rounds.greeting().ifPresent(frame -> world.network().send(new Packet(replica.peer(), frame), machine));
+            }
             post(stands ? new Event.PeerConnected(peer.id()) : new Event.PeerDisconnected(peer.id()));
         }
     }

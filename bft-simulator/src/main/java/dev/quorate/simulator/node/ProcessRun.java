@@ -22,6 +22,8 @@ import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Scheduler;
 import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /** A replica's process from its start to its crash: hosts production's {@link ReplicaDriver} on virtual time. */
 final class ProcessRun implements Host {
@@ -77,9 +79,18 @@ final class ProcessRun implements Host {
     void start() {
         Host.Step connect = () -> {
             driver.connect();
-            return () -> drive(driver::begin);
+            return () -> {
+                drive(driver::begin);
+                ifAlive(this::tick);
+            };
         };
         lanes.run(Job.ENTER_EPOCH, connect);
+    }
+
+    private void tick() {
+        driver.tick();
+        long next = replica.clock().when(nanoTime() + ReplicaDriver.TICK_PERIOD.toNanos());
+        world.scheduler().at(next, () -> ifAlive(this::tick));
     }
 
     private void keep(SequenceNumber at, StateImage image) throws StoreException {
@@ -181,6 +192,11 @@ final class ProcessRun implements Host {
     @Override
     public void removed() {
         replica.removed();
+    }
+
+    @Override
+    public Logger log(Class<?> part) {
+        return NOPLogger.NOP_LOGGER;
     }
 
     // --- its end

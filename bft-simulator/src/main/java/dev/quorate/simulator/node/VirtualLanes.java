@@ -47,7 +47,8 @@ final class VirtualLanes {
             case TAKE_SNAPSHOT, CLOSE_SNAPSHOT -> inService(0, atOnce);
             case STORE_MAP -> inService(random.between(0, timing.maxSnapshotNanos()), () -> storeMap(step));
             case WRITE_SNAPSHOT -> inService(replica.map().exists() ? mapNanos() : 0, atOnce);
-            case CHANGE_MAP, READ_MAP, INSPECT_STORE, INSPECT_USIG -> after(mapNanos(), onDisk);
+            case CHANGE_MAP, READ_MAP -> after(mapNanos(), onDisk);
+            case INSPECT_STORE, INSPECT_USIG -> after(0, atOnce);
             case CERTIFY -> certify(step);
         }
     }

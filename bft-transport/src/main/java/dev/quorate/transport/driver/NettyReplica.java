@@ -58,10 +58,6 @@ public final class NettyReplica implements ControlledReplica {
     /** How long a replica that stops waits for a checkpoint without a quorum: the last votes may be in its queues. */
     private static final long WITHOUT_QUORUM_MILLIS = 200;
 
-    private static final Duration HEALTH_LOG_PERIOD = Duration.ofSeconds(1);
-    private static final Duration CROSS_CHECK_PERIOD = Duration.ofSeconds(1);
-    private static final Duration DISK_PERIOD = Duration.ofSeconds(3);
-
     /** @param mayStop opens when the protocol is ready to stop, or has ended */
     private record InEpoch(Rounds rounds, ReplicaNetwork network, CountDownLatch mayStop) {}
 
@@ -126,14 +122,22 @@ public final class NettyReplica implements ControlledReplica {
             replica.release();
             throw e;
         }
-        replica.channels.every(HEALTH_LOG_PERIOD, () -> replica.driver.health().logChange(replica.id()));
-        replica.channels.every(CROSS_CHECK_PERIOD, replica.driver::crossCheck);
+
         replica.reports.start();
         replica.lanes.start();
-        replica.driver.disk().inspect();
-        replica.channels.every(DISK_PERIOD, replica.driver.disk()::inspect);
+        replica.tick();
+        replica.channels.every(ReplicaDriver.TICK_PERIOD, replica::tick);
         replica.thread.start();
         return replica;
+    }
+
+    /** A timer would swallow an exception, and never tick again. */
+    private void tick() {
+        try {
+            driver.tick();
+        } catch (RuntimeException | Error e) {
+            fail("an unexpected failure", e);
+        }
     }
 
     /** What the driver runs on. */
@@ -183,8 +187,7 @@ public final class NettyReplica implements ControlledReplica {
                 reports.enter(membership);
             }
             reports.countSignatures(rounds.epoch().core().validator());
-            ReplicaNetwork network = new ReplicaNetwork(
-                    rounds, limits.apply(config), channels, loop, workers, reports, NettyReplica.this::dismiss);
+            ReplicaNetwork network = new ReplicaNetwork(rounds, limits.apply(config), channels, loop, workers, reports);
             epoch = new InEpoch(rounds, network, new CountDownLatch(1));
             network.start(config);
             ClusterConfig.ReplicaInfo self = config.replica(membership.self());
@@ -217,6 +220,11 @@ public final class NettyReplica implements ControlledReplica {
         @Override
         public void removed() {
             isDismissed = true;
+        }
+
+        @Override
+        public void keyRefused(ConfigException advice) {
+            fail("it is no member", advice);
         }
     }
 
@@ -264,21 +272,6 @@ public final class NettyReplica implements ControlledReplica {
     /** A store that keeps nothing has nothing to replay. */
     private boolean replays() {
         return lifecycle.durability().orElse(Durability.MEMORY) != Durability.MEMORY;
-    }
-
-    /** The cluster went on without this replica while it was away. On any thread. */
-    private void dismiss(RemovalWatch.Finding finding) {
-        if (finding == RemovalWatch.Finding.REMOVED) {
-            LOG.info("{} was removed from the cluster while it was away, and stops", id());
-            isDismissed = true;
-            driver.stop();
-        } else {
-            fail(
-                    "it is no member",
-                    new ConfigException(
-                            "the cluster has changed, and no longer knows its key. If it was removed, do not"
-                                    + " start it again. If it got a new key, start it with that and the current cluster.yaml"));
-        }
     }
 
     /** On any thread. */

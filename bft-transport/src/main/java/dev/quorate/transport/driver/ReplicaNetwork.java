@@ -19,6 +19,7 @@ import dev.quorate.transport.channel.Acceptor;
 import dev.quorate.transport.channel.ChannelSetup;
 import dev.quorate.transport.channel.ClientMemory;
 import dev.quorate.transport.channel.Connection;
+import dev.quorate.transport.channel.Dialers;
 import dev.quorate.transport.channel.Hello;
 import dev.quorate.transport.channel.Receiver;
 import dev.quorate.transport.channel.Rejections;
@@ -26,6 +27,7 @@ import dev.quorate.transport.channel.Room;
 import dev.quorate.transport.channel.SpareFiles;
 import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.channel.TransportLimits;
+import dev.quorate.transport.channel.Verdict;
 import dev.quorate.transport.report.ReplicaReports;
 import dev.quorate.transport.thread.WorkerPool;
 import io.netty.channel.EventLoop;
@@ -39,7 +41,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -72,22 +73,25 @@ final class ReplicaNetwork implements Network, Acceptor {
 
     private final ReplicaChannels channels;
     private final ChannelSetup setup;
-    private final RemovalWatch removal;
+
     private volatile boolean closed;
     private boolean endsEpoch;
+
+    /** The dialers of {@link #askPeers}. Guarded by {@link #asking}, because {@link #start} may hold this object's lock for long. */
+    private Dialers questions = Dialers.NONE;
+
+    private final ChannelSetup asking;
 
     /** What has frames to flush. Only for the replica thread. */
     private final Set<Connection> written = new LinkedHashSet<>();
 
-    /** @param dismissed stops a replica that its peers no longer accept */
     ReplicaNetwork(
             Rounds rounds,
             TransportLimits limits,
             ReplicaChannels channels,
             ReplicaLoop loop,
             WorkerPool workers,
-            ReplicaReports reports,
-            Consumer<RemovalWatch.Finding> dismissed) {
+            ReplicaReports reports) {
         ReplicaLifecycle.Current current = rounds.epoch();
         ClusterConfig config = current.membership().config();
         this.channels = channels;
@@ -119,8 +123,7 @@ final class ReplicaNetwork implements Network, Acceptor {
                 traffic,
                 channels.tlsTasks(),
                 this);
-        this.removal = new RemovalWatch(
-                config, core.id(), channels, setup, () -> connected().size(), dismissed);
+        this.asking = setup.asking();
     }
 
     /** Connects to the other replicas, unless this one has already stopped. */
@@ -132,7 +135,6 @@ final class ReplicaNetwork implements Network, Acceptor {
             channels.after(config.limits().period(Limit.STATUS_INTERVAL), this::reportAbsent);
         }
         channels.begin(setup, config, core.id());
-        removal.start();
     }
 
     /** A later epoch has begun in view 0, and its protocol does not know who is down. Clients would wait for a timeout. */
@@ -151,7 +153,7 @@ final class ReplicaNetwork implements Network, Acceptor {
     public synchronized void end() {
         closed = true;
         endsEpoch = true;
-        removal.close();
+        stopAsking();
         List<Connection> accepted = new ArrayList<>(clients.all());
         for (int id = 0; id < core.id().value(); id++) {
             Optional.ofNullable(replicas.get(id)).ifPresent(accepted::add);
@@ -165,7 +167,7 @@ final class ReplicaNetwork implements Network, Acceptor {
      */
     synchronized void close() {
         closed = true;
-        removal.close();
+        stopAsking();
         if (endsEpoch) {
             return;
         }
@@ -318,6 +320,35 @@ final class ReplicaNetwork implements Network, Acceptor {
                 .filter(id -> replicas.get(id) != null)
                 .mapToObj(ReplicaId::new)
                 .toList();
+    }
+
+    @Override
+    public List<KeyRefusal> askPeers() {
+        synchronized (asking) {
+            if (closed || channels.isIsolated()) {
+                stopAsking();
+            } else if (questions.all().isEmpty()) {
+                questions = Dialers.NONE.goOn(
+                        asking,
+                        rounds.epoch().membership().config().replicas().stream()
+                                .filter(peer -> !peer.id().equals(core.id()))
+                                .toList(),
+                        peer -> channels.dialer(asking, peer));
+            }
+            return questions.all().stream()
+                    .flatMap(question -> question.answer().stream())
+                    .filter(answer -> answer.verdict() == Verdict.REMOVED || answer.verdict() == Verdict.UNKNOWN_KEY)
+                    .map(answer -> new KeyRefusal(answer.session(), answer.verdict() == Verdict.REMOVED))
+                    .toList();
+        }
+    }
+
+    @Override
+    public void stopAsking() {
+        synchronized (asking) {
+            questions.close();
+            questions = Dialers.NONE;
+        }
     }
 
     @Override
