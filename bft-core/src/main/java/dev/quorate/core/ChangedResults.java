@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,10 +14,18 @@ import java.util.stream.Collectors;
  * batch, so a position stands for all its calls.
  *
  * @param calls at each such position; none if the position is not executed again
+ * @param sources the backups that record other results at each such position. A faulty party can invent results in its own file
  */
-public record ChangedResults(NavigableMap<SequenceNumber, List<NamedCall>> calls) {
+public record ChangedResults(
+        NavigableMap<SequenceNumber, List<NamedCall>> calls, NavigableMap<SequenceNumber, List<Path>> sources) {
     public ChangedResults {
         calls = Collections.unmodifiableNavigableMap(new TreeMap<>(calls));
+        sources = Collections.unmodifiableNavigableMap(new TreeMap<>(sources));
+    }
+
+    /** Changes whose sources are unknown. */
+    public ChangedResults(NavigableMap<SequenceNumber, List<NamedCall>> calls) {
+        this(calls, new TreeMap<>());
     }
 
     public NumberRanges positions() {

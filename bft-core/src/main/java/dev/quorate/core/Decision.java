@@ -30,10 +30,13 @@ import java.util.stream.Collectors;
  * state 9f2c…              the root of the state there
  *                          an empty line, and the next configuration
  * </pre>
+ *
+ * <p>In version 2, the requests after {@code up-to} are refused, so that they use up their numbers. Version 1 drops them. A decision that
+ * gives up no batch is written in version 1, which earlier releases read, too.
  */
 public final class Decision {
     private static final Pattern TEXT = Pattern.compile(
-            "quorate-decision 1\nepoch ([0-9]{1,19})\nup-to ([0-9]{1,18})\nrefuse ([0-9@,-]*)\nrevoke ([0-9,-]*)\nchanges ([0-9,-]*)\nend ([0-9]{1,18})\nstate ([0-9a-f]{64})\n\n");
+            "quorate-decision [12]\nepoch ([0-9]{1,19})\nup-to ([0-9]{1,18})\nrefuse ([0-9@,-]*)\nrevoke ([0-9,-]*)\nchanges ([0-9,-]*)\nend ([0-9]{1,18})\nstate ([0-9a-f]{64})\n\n");
 
     /** Refuses all requests of a client from one position up to another, both included. */
     public record Refusal(ClientId client, long from, long to) {
@@ -57,6 +60,10 @@ public final class Decision {
                     new ClientId(Integer.parseInt(words.group(1))),
                     from,
                     words.group(4) == null ? open : Long.parseLong(words.group(4)));
+        }
+
+        boolean covers(ClientId caller, SequenceNumber at) {
+            return client.equals(caller) && from <= at.value() && at.value() <= to;
         }
 
         @Override
@@ -83,14 +90,12 @@ public final class Decision {
         }
 
         boolean refuses(ClientId client, SequenceNumber at) {
-            return refusals.stream()
-                    .anyMatch(refusal -> refusal.client().equals(client)
-                            && refusal.from() <= at.value()
-                            && at.value() <= refusal.to());
+            return refusals.stream().anyMatch(refusal -> refusal.covers(client, at));
         }
     }
 
     private final SignedChange signed;
+    private final boolean refusesTheRest;
     private final long epoch;
     private final Terms terms;
     private final NumberRanges changes;
@@ -105,6 +110,7 @@ public final class Decision {
             throw new IllegalArgumentException("not a decision of this release");
         }
         this.signed = signed;
+        refusesTheRest = text.group().startsWith("quorate-decision 2");
         epoch = Long.parseLong(text.group(1));
         terms = new Terms(
                 Arrays.stream(text.group(3).split(",", -1))
@@ -121,10 +127,16 @@ public final class Decision {
 
     /** One that nobody has signed. */
     static Decision of(
-            Epoch ended, Terms terms, NumberRanges changes, SequenceNumber end, Digest state, Bytes configuration) {
+            Epoch ended,
+            Terms terms,
+            NumberRanges changes,
+            SequenceNumber end,
+            Digest state,
+            Bytes configuration,
+            boolean refusesTheRest) {
         String text = String.join(
                 "\n",
-                "quorate-decision 1",
+                "quorate-decision " + (refusesTheRest ? 2 : 1),
                 "epoch " + ended.code(),
                 "up-to " + terms.upTo().orElseThrow().value(),
                 "refuse " + terms.refusals().stream().map(Refusal::toString).collect(Collectors.joining(",")),
@@ -177,6 +189,11 @@ public final class Decision {
     /** The root of the state there. It covers the next configuration. */
     public Digest state() {
         return state;
+    }
+
+    /** Whether the requests after the last executed position are refused, and not dropped. */
+    boolean refusesTheRest() {
+        return refusesTheRest;
     }
 
     Bytes configuration() {

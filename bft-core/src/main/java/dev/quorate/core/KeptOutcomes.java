@@ -17,13 +17,17 @@ import java.util.Optional;
  * prefix, 1, client (4)               what the client's outcomes weigh (8)
  * prefix, 2, client, key, piece (4)   the SHA-256 of the operation and then its outcome, in pieces that fit into a value
  * prefix, 3, time (8), client, key    what that outcome weighs (8). The oldest comes first
+ * prefix, 4                           from level 4 on: the two numbers of the {@link Clock} (8 each)
  * </pre>
+ *
+ * <p>The time in a key is the agreed time in milliseconds, less what the clock had skipped by then.
  */
 record KeptOutcomes(StateMap map, Bytes prefix) {
     private static final int TOTALS = 0;
     private static final int USE = 1;
     private static final int PIECE = 2;
     private static final int AGE = 3;
+    private static final int CLOCK = 4;
 
     /** About what the entries of an outcome take beside it. */
     private static final int OVERHEAD_BYTES = 128;
@@ -61,7 +65,7 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
                         Bytes.wrap(content, from, Math.min(StateMap.MAX_VALUE_BYTES, content.length - from)));
             }
             long weight = (long) content.length + OVERHEAD_BYTES;
-            map.put(key(AGE, longs(time.toEpochMilli()), id), longs(weight));
+            map.put(key(AGE, longs(onClock(time)), id), longs(weight));
             map.put(useKey(id), longs(usedBytes(id) + weight));
         });
     }
@@ -69,7 +73,7 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
     /** Removes the oldest outcomes from before this time, of any client, but no more than {@code most}. */
     void removeBefore(Instant time, int most) {
         Iterator<StateMap.Entry> oldest = map.range(
-                        key(AGE, longs(0)), Optional.of(key(AGE, longs(Math.max(0, time.toEpochMilli())))))
+                        key(AGE, longs(0)), Optional.of(key(AGE, longs(Math.max(0, onClock(time))))))
                 .iterator();
         if (oldest.hasNext()) {
             counted(() -> {
@@ -90,6 +94,49 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
         } else {
             map.put(useKey(id), longs(used));
         }
+    }
+
+    /**
+     * Ages the outcomes. It skips most of a long pause between two calls, because nobody may have been able to repeat a call then.
+     *
+     * @param writtenMillis the agreed time at which it was written
+     * @param skippedMillis how much agreed time it has skipped in all
+     */
+    record Clock(long writtenMillis, long skippedMillis) {
+        /** So that few calls have to write it. */
+        private static final int WRITES_IN_PAUSE = 60;
+
+        boolean isDue(Instant now, long longestPauseMillis) {
+            return now.toEpochMilli() - writtenMillis > longestPauseMillis / WRITES_IN_PAUSE;
+        }
+    }
+
+    Optional<Clock> clock() {
+        return map.get(key(CLOCK)).map(Bytes::unsafeBuffer).map(in -> new Clock(in.getLong(), in.getLong()));
+    }
+
+    /** A new clock goes on from the newest outcome of level 3. */
+    void advanceClock(Instant time, long longestPauseMillis) {
+        long now = time.toEpochMilli();
+        Clock before = clock().orElseGet(() -> new Clock(newestMillis().orElse(now), 0));
+        long skipped = Math.max(0, now - before.writtenMillis() - longestPauseMillis);
+        counted(() -> map.put(key(CLOCK), longs(now, before.skippedMillis() + skipped)));
+    }
+
+    private Optional<Long> newestMillis() {
+        Iterator<StateMap.Entry> newest =
+                map.descending(key(AGE), Optional.of(key(AGE + 1))).iterator();
+        return newest.hasNext()
+                ? Optional.of(newest.next()
+                        .key()
+                        .last(Long.BYTES + ID_BYTES)
+                        .unsafeBuffer()
+                        .getLong())
+                : Optional.empty();
+    }
+
+    private long onClock(Instant time) {
+        return time.toEpochMilli() - clock().map(Clock::skippedMillis).orElse(0L);
     }
 
     /** Makes writes, and adds them to the totals. */

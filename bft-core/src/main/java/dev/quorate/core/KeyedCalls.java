@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets a {@link MapService} understand calls with a {@link CallKey}. It keeps their outcomes in the service's map.
@@ -34,6 +36,12 @@ public final class KeyedCalls {
     /** For a client that has no room left. Its own old outcomes may wait behind those of others. */
     private static final int EXPIRED_WHEN_FULL = 1024;
 
+    /** The room of a client that may call nothing: enough for the refusals of one that waits for its rights. */
+    private static final int BYTES_WITHOUT_RIGHTS = 64 << 10;
+
+    /** A pause between two calls ages outcomes by at most this part of their life. */
+    private static final int PAUSES_IN_LIFE = 24;
+
     /** How the service executes an operation without a key. */
     @FunctionalInterface
     public interface Execution {
@@ -42,11 +50,23 @@ public final class KeyedCalls {
 
     private final MapService service;
     private final Bytes prefix;
+    private final Predicate<Operation> hasRights;
 
     /** @param prefix no key of the service begins with it, and it never changes */
     public KeyedCalls(MapService service, Bytes prefix) {
+        this(service, prefix, operation -> true);
+    }
+
+    /**
+     * For a service that refuses some clients everything. From level 4 on, their outcomes get only 64 KiB each.
+     *
+     * @param hasRights whether an operation's client may make any call at all. It must be deterministic, and change nothing
+     */
+    public KeyedCalls(MapService service, Bytes prefix, Predicate<Operation> hasRights) {
         this.service = service;
         this.prefix = prefix;
+        this.hasRights = hasRights;
+        service.keepOutcomesWith(this);
     }
 
     /** The call without its key; any other operation as it is. For {@link ReplicatedService#methodOf}. */
@@ -65,12 +85,45 @@ public final class KeyedCalls {
 
     /** Executes an operation, unless its key has an outcome already. Passes on every operation that has no key. */
     public byte[] execute(Operation operation, Execution execution) throws Exception {
+        return execute(operation, execution, hasRights);
+    }
+
+    /** See {@link ReplicatedService#answerRefused}. Rights are not checked, because that check may be what has halted the replicas. */
+    byte[] refuse(Operation operation, OperationRefusedException refusal) throws Exception {
+        if (!operation.rules().has(Versions.Feature.LASTING_OUTCOMES) || !hasKey(operation)) {
+            throw refusal;
+        }
+        return execute(
+                operation,
+                call -> {
+                    throw refusal;
+                },
+                any -> true);
+    }
+
+    static void warnOfLostOutcome(Operation refused) {
+        if (hasKey(refused)) {
+            LoggerFactory.getLogger(KeyedCalls.class)
+                    .warn(
+                            "The refused call of {} at {} has a key, but the service keeps no outcome, so a repetition may run. A service that wraps another one has to pass on answerRefused",
+                            refused.client(),
+                            refused.sequenceNumber());
+        }
+    }
+
+    private static boolean hasKey(Operation operation) {
+        return request(operation).flatMap(KeyedFormat.Request::call).isPresent();
+    }
+
+    private byte[] execute(Operation operation, Execution execution, Predicate<Operation> rights) throws Exception {
         Optional<KeyedFormat.Request> request = request(operation);
+        advanceClock(operation, request.isPresent());
         if (request.isEmpty()) {
             return execution.execute(operation);
         }
         Bytes id = KeptOutcomes.id(operation.client(), request.get().key());
-        expire(operation, id);
+        long room = room(operation, id, rights);
+        expire(operation, isFull(id, room) ? EXPIRED_WHEN_FULL : EXPIRED_FOR_EACH_CALL);
         Optional<Bytes> kept = outcomes(service.state()).find(id);
         if (request.get().call().isEmpty()) {
             return kept.map(KeyedCalls::outcomeIn).orElse(new byte[0]);
@@ -78,23 +131,49 @@ public final class KeyedCalls {
         Operation call = operation.withBytes(request.get().call().get());
         if (kept.isPresent()) {
             return repeat(call, kept.get());
-        } else if (isFull(operation, id)) {
+        } else if (isFull(id, room)) {
             throw new OperationRefusedException(OVER_QUOTA);
         }
         return executeFirst(call, id, execution);
     }
 
-    private void expire(Operation operation, Bytes id) throws Exception {
+    /** The first key starts the clock. After that every call moves it, because each shows that the cluster serves. */
+    private void advanceClock(Operation operation, boolean starts) throws Exception {
+        if (!operation.rules().has(Versions.Feature.LASTING_OUTCOMES)) {
+            return;
+        }
+        long longestPauseMillis = 1000L * operation.rules().limits().get(Limit.KEYED_CALL_SECONDS) / PAUSES_IN_LIFE;
+        boolean isDue = outcomes(service.state())
+                .clock()
+                .map(clock -> clock.isDue(operation.time(), longestPauseMillis))
+                .orElse(starts);
+        if (isDue) {
+            service.serviceMap()
+                    .keepBooks(
+                            operation.sequenceNumber(),
+                            map -> outcomes(map).advanceClock(operation.time(), longestPauseMillis));
+        }
+    }
+
+    private void expire(Operation operation, int most) throws Exception {
         Instant oldest =
                 operation.time().minusSeconds(operation.rules().limits().get(Limit.KEYED_CALL_SECONDS));
-        int most = isFull(operation, id) ? EXPIRED_WHEN_FULL : EXPIRED_FOR_EACH_CALL;
+
         service.serviceMap()
                 .keepBooks(operation.sequenceNumber(), map -> outcomes(map).removeBefore(oldest, most));
     }
 
-    private boolean isFull(Operation operation, Bytes id) {
-        return outcomes(service.state()).usedBytes(id)
-                >= (long) operation.rules().limits().get(Limit.KEYED_CALL_MIB) << 20;
+    /** How many bytes of outcomes the client may have. Its rights are checked only when they matter. */
+    private long room(Operation operation, Bytes id, Predicate<Operation> rights) {
+        boolean isLimited = operation.rules().has(Versions.Feature.LASTING_OUTCOMES)
+                && isFull(id, BYTES_WITHOUT_RIGHTS)
+                && !rights.test(operation);
+        long usual = (long) operation.rules().limits().get(Limit.KEYED_CALL_MIB) << 20;
+        return isLimited ? Math.min(usual, BYTES_WITHOUT_RIGHTS) : usual;
+    }
+
+    private boolean isFull(Bytes id, long room) {
+        return outcomes(service.state()).usedBytes(id) >= room;
     }
 
     private byte[] executeFirst(Operation call, Bytes id, Execution execution) throws Exception {

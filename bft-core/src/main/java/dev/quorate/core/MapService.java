@@ -16,7 +16,14 @@ public abstract class MapService implements ReplicatedService {
     private final ServiceMap map =
             new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayProve, this::mayWatch);
 
+    /** Null unless the service understands keys. */
+    private KeyedCalls keyed;
+
     protected MapService() {}
+
+    final void keepOutcomesWith(KeyedCalls calls) {
+        keyed = calls;
+    }
 
     /**
      * Executes one operation as a transaction, and returns its result (not null, at most {@code maxResultBytes} long). If this
@@ -92,6 +99,13 @@ public abstract class MapService implements ReplicatedService {
     @Override
     public byte[] execute(Operation operation) throws Exception {
         return map.transact(operation, state -> execute(operation, state));
+    }
+
+    @Override
+    public byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
+        return keyed == null
+                ? ReplicatedService.super.answerRefused(operation, refusal)
+                : keyed.refuse(operation, refusal);
     }
 
     /** Runs {@link #read(Operation, StateMap)}. */

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.backup.BackupSet;
+import dev.quorate.core.backup.Machine;
 import dev.quorate.core.backup.Reexecution;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.core.runtime.DecisionCell;
@@ -41,6 +42,9 @@ public final class Recovery implements Closeable {
     /** Null until the log has been executed. */
     private Decision reached;
 
+    /** Whether {@link #reached} has the addresses and the version that this party would have proposed. */
+    private boolean isAsProposedHere;
+
     private Recovery(ClusterConfig inForce, BackupSet backups, List<Integer> replicas, Reexecution log) {
 
         this.inForce = inForce;
@@ -62,6 +66,17 @@ public final class Recovery implements Closeable {
     public static Recovery of(
             ClusterFolder folder, List<Path> backups, ReplicatedService service, Consumer<String> progress)
             throws IOException {
+        return of(folder, backups, service, progress, Machine.LOCAL);
+    }
+
+    /** How the simulator runs a recovery. Not for programs. */
+    public static Recovery of(
+            ClusterFolder folder,
+            List<Path> backups,
+            ReplicatedService service,
+            Consumer<String> progress,
+            Machine machine)
+            throws IOException {
         ClusterConfig inForce = folder.config();
         if (inForce.usig()
                 .filter(usigs -> "volatile".equals(usigs.settings().get("counter")))
@@ -69,8 +84,9 @@ public final class Recovery implements Closeable {
             throw new ConfigException(
                     "the cluster's trusted counters are volatile, so its replicas cannot go on after they have all stopped. Restore it from the same backups instead: see docs/guides/restoring.md");
         }
-        BackupSet merged =
-                BackupSet.read(backups, Trust.in(inForce).withUsigOf(folder.path()), Optional.of(inForce), progress);
+        BackupSet merged = BackupSet.read(
+                        backups, Trust.in(inForce).withUsigOf(folder.path()), Optional.of(inForce), progress)
+                .on(machine);
         if (!merged.config().fingerprint().equals(inForce.fingerprint())) {
             throw new ConfigException("the backups are of " + merged.config().epoch() + ", and " + folder.configFile()
                     + " is of " + inForce.epoch() + ": use the current cluster.yaml, and new backups of the stores");
@@ -88,10 +104,50 @@ public final class Recovery implements Closeable {
     /**
      * Executes the log, and returns the decision, which nobody has signed. Changes no store. Call either this or {@link #check}, once.
      *
-     * @throws ConfigException if a store in the folder has more than the backups
+     * @throws ConfigException if a store in the folder has more than the backups, or if a refusal hits no call
      */
     public Decision propose(Decision.Terms terms) throws IOException {
-        return execute(terms, Optional.empty());
+        terms.refusals().forEach(this::requireAfterCheckpoint);
+        Decision decision = execute(terms, Optional.empty());
+        requireHits(terms);
+        return decision;
+    }
+
+    private void requireAfterCheckpoint(Decision.Refusal refusal) {
+        if (refusal.to() <= checkpoint().value()) {
+            throw new ConfigException("the calls " + refusal + " cannot be refused: the stable checkpoint at position "
+                    + checkpoint().value()
+                    + " includes them. Undo them by another call, or restore the cluster from an older backup");
+        }
+    }
+
+    private void requireHits(Decision.Terms terms) {
+        List<NamedCall> refused = refused();
+        for (Decision.Refusal refusal : terms.refusals()) {
+            if (refused.stream().noneMatch(call -> refusal.covers(call.client(), call.position()))) {
+                throw new ConfigException(
+                        "the refusal " + refusal + " hits no call between the stable checkpoint at position "
+                                + checkpoint().value() + " and the log's end at position "
+                                + backups.position().value()
+                                + ". Name the client and then the position, as 'status' shows them");
+            }
+        }
+    }
+
+    /**
+     * After {@link #check}: whether {@link #propose} would have made that decision from these terms, apart from comments. If not, the
+     * decision does something that this party has not chosen, such as moving a replica.
+     *
+     * @throws ConfigException if one of these refusals hits no call
+     */
+    public boolean followsFrom(Decision.Terms terms) {
+        requireHits(terms);
+        return isAsProposedHere
+                && reached.terms()
+                        .equals(new Decision.Terms(
+                                terms.refusals(),
+                                terms.revoked(),
+                                Optional.of(terms.upTo().orElse(backups.position()))));
     }
 
     /**
@@ -101,11 +157,13 @@ public final class Recovery implements Closeable {
      */
     public void check(Decision given) throws IOException {
         given.next(inForce);
+        given.signed().requireGenuine(inForce);
         if (!execute(given.terms(), Optional.of(given)).fingerprint().equals(given.fingerprint())) {
-            throw new ConfigException(
-                    "executing the log here does not give the "
-                            + (reached.state().equals(given.state()) ? "changed results" : "state")
-                            + " that the decision names. Use the same backups, settings and code as the party that made it. If you do, the service is still not deterministic");
+            throw new ConfigException("executing the log here does not give the "
+                    + (reached.state().equals(given.state()) ? "changed results" : "state")
+                    + " that the decision names. Use the same backups, settings and code as the party that made it. If you do, "
+                    + (given.signed().signatures().isEmpty() ? "the unsigned file was altered on its way, or " : "")
+                    + "the service is still not deterministic");
         }
     }
 
@@ -123,7 +181,10 @@ public final class Recovery implements Closeable {
                     + backups.stable().value()
                     + ". Add the backup of a store that has its state, or restore the cluster");
         }
-        ClusterConfig next = next(log.run(last, terms::refuses), terms.revoked());
+        boolean givesUp = backups.position().isAfter(last);
+        boolean refusesTheRest = given.map(Decision::refusesTheRest).orElse(givesUp);
+        ClusterConfig next =
+                next(log.run(last, refusesTheRest ? backups.position() : last, terms::refuses), terms.revoked());
         // The parties' files may differ in addresses, and their releases in comments.
         Bytes configuration = given.filter(
                         decision -> decision.next(inForce).fingerprint().equals(next.fingerprint()))
@@ -136,7 +197,10 @@ public final class Recovery implements Closeable {
                 changes().positions(),
                 end.end(),
                 end.root(),
-                configuration);
+                configuration,
+                refusesTheRest);
+        isAsProposedHere =
+                refusesTheRest == givesUp && reached.next(inForce).toYaml().equals(next.toYaml());
         return reached;
     }
 
@@ -160,6 +224,16 @@ public final class Recovery implements Closeable {
         } catch (IllegalArgumentException e) {
             throw new ConfigException(e.getMessage(), e);
         }
+    }
+
+    /** The newest stable checkpoint. No call up to this position can be refused. */
+    public SequenceNumber checkpoint() {
+        return backups.stable();
+    }
+
+    /** The calls that the decision refuses or gives up, once the log has been executed. A key that has an outcome already keeps it. */
+    public List<NamedCall> refused() {
+        return log.refused();
     }
 
     /** The results that the decision changes, once the log has been executed. */

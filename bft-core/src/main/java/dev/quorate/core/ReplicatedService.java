@@ -95,4 +95,16 @@ public interface ReplicatedService {
     default Map<String, String> declarations(int version) {
         return Map.of();
     }
+
+    /**
+     * Ends a call that a {@link Decision} refuses, in place of {@link #execute}. The call must not run. A {@link MapService} with {@link
+     * KeyedCalls} keeps the refusal as the outcome of the call's key, or repeats the outcome that the key has. A service that wraps such a
+     * service has to pass this method on. All others leave it alone.
+     *
+     * @param refusal is thrown, unless the call's key has another outcome
+     */
+    default byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
+        KeyedCalls.warnOfLostOutcome(operation);
+        throw refusal;
+    }
 }

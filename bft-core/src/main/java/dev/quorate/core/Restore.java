@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.backup.BackupSet;
+import dev.quorate.core.backup.Machine;
 import dev.quorate.core.backup.Seeding;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.crypto.Bytes;
@@ -87,7 +88,7 @@ public final class Restore {
      */
     public static SequenceNumber seed(ClusterFolder folder, int replica, Path backup, Consumer<String> progress)
             throws IOException {
-        return Seeding.seed(folder, replica, backup, progress);
+        return Seeding.seed(folder, replica, backup, progress, Machine.LOCAL);
     }
 
     /** The old cluster's configuration in the newest epoch of the backups. */
@@ -223,8 +224,8 @@ public final class Restore {
     }
 
     private void requireAccepted(ChangedResults changes) throws ChangedResultsException {
-        ChangedResults unexpected = upTo.map(
-                        last -> new ChangedResults(changes.calls().headMap(last, true)))
+        ChangedResults unexpected = upTo.map(last -> new ChangedResults(
+                        changes.calls().headMap(last, true), changes.sources().headMap(last, true)))
                 .orElse(changes);
         if (!accepted.containsAll(unexpected.positions())) {
             throw new ChangedResultsException(unexpected);

@@ -160,6 +160,23 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
             throw new IllegalArgumentException(
                     "the change has " + signatures.size() + " signatures, and needs " + needed);
         }
+        verifyEach(inForce);
+    }
+
+    /**
+     * Verifies the signatures so far, however few they are.
+     *
+     * @throws ConfigException if one is wrong
+     */
+    public void requireGenuine(ClusterConfig inForce) {
+        try {
+            verifyEach(inForce);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+    }
+
+    private void verifyEach(ClusterConfig inForce) {
         List<PublicKey> signers = signers(inForce);
         SignatureScheme scheme = SignatureScheme.named(inForce.signatureScheme());
         byte[] content = signed(inForce, configuration);

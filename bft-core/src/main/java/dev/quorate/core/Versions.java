@@ -35,7 +35,9 @@ public record Versions(int level, int service) {
         /** Level 3: the configuration lists the ids of revoked clients. */
         REVOKED_CLIENTS(3),
         /** Level 3: a call may have a {@linkplain CallKey key}, which makes it safe to repeat. */
-        KEYED_CALLS(3);
+        KEYED_CALLS(3),
+        /** Level 4: a call that a decision refuses keeps its key's outcome, an outage does not age outcomes, and a client without rights has little room for them. */
+        LASTING_OUTCOMES(4);
 
         private final int level;
 

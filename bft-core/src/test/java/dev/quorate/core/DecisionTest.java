@@ -42,7 +42,7 @@ class DecisionTest {
         assertThat(read.terms().refuses(new ClientId(0), new SequenceNumber(18)))
                 .isFalse();
         assertThat(read.next(config).epoch().number()).isOne();
-        assertThat(Decision.of(config.epoch(), read.terms(), read.changes(), read.end(), read.state(), next)
+        assertThat(Decision.of(config.epoch(), read.terms(), read.changes(), read.end(), read.state(), next, false)
                         .signed())
                 .isEqualTo(unsigned(text));
     }

@@ -230,4 +230,51 @@ class KeyedCallsTest {
     void aClientWithAKeyCanWatch() {
         assertThat(new CallKey("a").on(new Client()).watch(KeyRange.key(COUNT))).isCompleted();
     }
+
+    private void raiseLevel() {
+        rules = new CallRules(4, rules.limits());
+    }
+
+    private byte[] refuse(String key) throws Exception {
+        Bytes call = Bytes.wrap(KeyedFormat.call(Digest.sha256(key.getBytes(UTF_8)), new byte[] {'1'}));
+        return service.answerRefused(
+                new Operation(new ClientId(0), position, call, new AgreedValues(now, Bytes.EMPTY, Bytes.EMPTY), 0)
+                        .withRules(rules),
+                new OperationRefusedException("decided"));
+    }
+
+    @Test
+    void fromLevel4OnADecisionsRefusalIsAnOutcomeAndReplacesNone() throws Exception {
+        assertThatThrownBy(() -> refuse("a")).hasMessage("decided");
+        assertThat(service.state().size()).isZero();
+        call(0, "a", "1");
+        raiseLevel();
+
+        assertThat(refuse("a")).containsExactly(1);
+        assertThatThrownBy(() -> refuse("b")).hasMessage("decided");
+        assertThatThrownBy(() -> call(0, "b", "1")).isInstanceOf(OperationRefusedException.class);
+        assertThat(service.runs).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void anOutageAgesAnOutcomeOfAnyLevelByAnHourAndPlainCallsAgeItFully(int level) throws Exception {
+        rules = new CallRules(level, rules.limits());
+        call(0, "a", "1");
+        raiseLevel();
+        now = now.plus(Duration.ofHours(60));
+
+        assertThat(call(0, "a", "1")).containsExactly(1);
+        assertThat(service.state().get(Bytes.fromHex("ff04")).orElseThrow().toHex())
+                .isEqualTo(
+                        "%016x%016x", now.toEpochMilli(), Duration.ofHours(59).toMillis());
+        for (int hour = 1; hour < 24; hour++) {
+            now = now.plus(Duration.ofHours(1));
+            execute(1, new byte[] {'1'});
+        }
+        assertThat(outcome("a")).isPresent();
+        now = now.plusMillis(1);
+        assertThat(outcome("a")).isEmpty();
+        assertThat(service.keyed.withoutOutcomes(service.state()).size()).isOne();
+    }
 }

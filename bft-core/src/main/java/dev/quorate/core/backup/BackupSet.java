@@ -9,6 +9,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +35,10 @@ public final class BackupSet {
     private final VerifiedFile base;
 
     private final List<VerifiedFile> files;
+    private final Machine machine;
 
-    private BackupSet(List<VerifiedFile> files, ClusterConfig config, Tail tail, VerifiedFile base) {
+    private BackupSet(List<VerifiedFile> files, ClusterConfig config, Tail tail, VerifiedFile base, Machine machine) {
+        this.machine = machine;
         this.files = files;
         this.config = config;
         this.tail = tail;
@@ -69,7 +72,12 @@ public final class BackupSet {
                 tail.addAll(file.tail());
             }
         }
-        return new BackupSet(files, config, tail, base(files, tail, config));
+        return new BackupSet(files, config, tail, base(files, tail, config), Machine.LOCAL);
+    }
+
+    /** The same files, to be executed on another machine. */
+    public BackupSet on(Machine other) {
+        return new BackupSet(files, config, tail, base, other);
     }
 
     /** Otherwise the order of the files would decide whose data counts. */
@@ -151,7 +159,7 @@ public final class BackupSet {
                 .filter(certificate -> !last.isAfter(tail.end(certificate.sequenceNumber())))
                 .flatMap(certificate -> files.stream().filter(file -> file.holds(certificate)))
                 .findFirst()
-                .map(earlier -> new BackupSet(files, config, tail, earlier))
+                .map(earlier -> new BackupSet(files, config, tail, earlier, machine))
                 .orElse(this);
     }
 
@@ -204,7 +212,7 @@ public final class BackupSet {
                             + reached + ". Add the backups of the other stores, or make them again together with"
                             + " these files. To give up the rest, restore up to " + end);
         }
-        Optional<SequenceNumber> future = firstInFuture(last, System.currentTimeMillis());
+        Optional<SequenceNumber> future = firstInFuture(last, machine.wallClockMillis());
         if (future.isPresent()) {
             throw new InvalidBackupException(
                     "the batch at position " + future.get().value() + " has a time in the future."
@@ -212,6 +220,19 @@ public final class BackupSet {
                             + (future.get().value() - 1));
         }
         return last;
+    }
+
+    /** The files that record one of these digests of results. Nobody signs such a record, so only a file's sender answers for it. */
+    List<Path> recording(SequenceNumber at, Set<Digest> results) {
+        return files.stream()
+                .filter(file -> BY_EPOCH.compare(file.config(), config) == 0
+                        && file.tail().records(at, results))
+                .map(VerifiedFile::path)
+                .toList();
+    }
+
+    Machine machine() {
+        return machine;
     }
 
     Tail tail() {

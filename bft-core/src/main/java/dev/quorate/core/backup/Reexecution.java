@@ -22,13 +22,11 @@ import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.Condition;
-import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.Recovered;
 import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.StoreOwner;
-import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -77,18 +75,21 @@ public final class Reexecution implements Closeable {
         this.backups = backups;
         this.service = service;
         this.progress = progress;
-        this.replay = new Replay(backups.config(), backups.tail(), service);
+        this.replay = new Replay(backups, service);
         this.temporary = new SeededStore(
                 folder.path().resolve("store-of-recovery"),
-                new StoreOwner(backups.config().clusterId(), new ReplicaId(0)));
+                new StoreOwner(backups.config().clusterId(), new ReplicaId(0)),
+                backups.machine());
     }
 
-    /** Executes the log up to {@code last}. Returns the configuration after it, with a change that was ordered there. */
-    public ClusterConfig run(SequenceNumber last, BiPredicate<ClientId, SequenceNumber> refused) throws IOException {
+    /** Executes the log up to {@code last}, and refuses all later requests up to {@code numbered}. Returns the configuration after it, with a change that was ordered there. */
+    public ClusterConfig run(
+            SequenceNumber last, SequenceNumber numbered, BiPredicate<ClientId, SequenceNumber> refused)
+            throws IOException {
         try {
             Seeding.install(backups, replay, service, temporary, progress);
-            replay.refuse(refused);
-            outcome = replay.run(last, progress);
+            replay.refuse(refused.or((client, at) -> at.isAfter(last)));
+            outcome = replay.run(last, numbered, progress);
             return outcome.config();
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -98,6 +99,11 @@ public final class Reexecution implements Closeable {
     /** On any thread. */
     public Optional<NamedCall> runningCall() {
         return replay.runningCall();
+    }
+
+    /** After {@link #run}: the requests that were refused or given up. */
+    public List<NamedCall> refused() {
+        return replay.refused();
     }
 
     /** After {@link #run}. */
@@ -120,7 +126,7 @@ public final class Reexecution implements Closeable {
 
     /** Throws unless the backups have all that a stopped replica's store has. Changes nothing. */
     public void requireCovered(int replica) throws IOException {
-        try (StoppedStore store = StoppedStore.open(new DirectoryDisk(folder.storeDirectory(replica)))) {
+        try (StoppedStore store = StoppedStore.open(backups.machine().disk(folder.storeDirectory(replica)))) {
             requireCovered(store.contents(), replica);
         }
     }
@@ -146,8 +152,9 @@ public final class Reexecution implements Closeable {
     /** After {@link #endWith}: gives a stopped replica the state. Returns false if it has lost its memory, and so cannot vouch. */
     public boolean carryOut(int replica) throws IOException {
         Path directory = folder.storeDirectory(replica);
-        OpenedStore opened =
-                FileStore.in(directory).open(new StoreOwner(backups.config().clusterId(), new ReplicaId(replica)));
+        OpenedStore opened = backups.machine()
+                .store(directory)
+                .open(new StoreOwner(backups.config().clusterId(), new ReplicaId(replica)));
         try (ReplicaStore store = opened.store()) {
             if (opened.recovered().condition() != Condition.INTACT || Seeds.isUnused(opened.recovered())) {
                 return false;

@@ -1,5 +1,6 @@
 package dev.quorate.core.backup;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ChangedResults;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
@@ -11,6 +12,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.runtime.OfflineParts;
@@ -28,9 +30,11 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -58,12 +62,27 @@ final class Replay {
     private NavigableMap<SequenceNumber, Set<Digest>> recorded;
 
     private final NavigableMap<SequenceNumber, List<NamedCall>> changed = new TreeMap<>();
+    private final NavigableMap<SequenceNumber, List<Path>> sources = new TreeMap<>();
+    private final List<NamedCall> refused = new ArrayList<>();
+
+    /** Empty if the tail is that of a replica's own store. */
+    private final Optional<BackupSet> backups;
 
     /** That of the state at the last checkpoint. */
     private Bookkeeping.Head head = new Bookkeeping.Head(0, Optional.empty(), new TreeMap<>(), Bytes.EMPTY);
 
     /** @param service in its initial state, and attached to its map's store if it has one */
+    Replay(BackupSet backups, ReplicatedService service) {
+        this(backups.config(), backups.tail(), service, Optional.of(backups));
+    }
+
+    /** For the log of a replica's own store. */
     Replay(ClusterConfig config, Tail tail, ReplicatedService service) {
+        this(config, tail, service, Optional.empty());
+    }
+
+    private Replay(ClusterConfig config, Tail tail, ReplicatedService service, Optional<BackupSet> backups) {
+        this.backups = backups;
         config.versions().requireSupportedBy(service);
         this.config = config;
         this.tail = tail;
@@ -73,7 +92,26 @@ final class Replay {
 
     /** See {@link Execution#refuse}. */
     void refuse(BiPredicate<ClientId, SequenceNumber> requests) {
-        parts.execution.refuse(requests);
+        service.refuse(requests);
+        parts.execution.refuse((request, at) -> {
+            boolean isRefused = requests.test(request.client(), at);
+            if (isRefused) {
+                refused.add(named(request, at));
+            }
+            return isRefused;
+        });
+    }
+
+    /** The requests that were refused so far, in their order. */
+    List<NamedCall> refused() {
+        return List.copyOf(refused);
+    }
+
+    private NamedCall named(Request request, SequenceNumber at) {
+        return request.isForService()
+                ? service.named(
+                        new Operation(request.client(), at, request.operation()).withRules(CallRules.of(config)), false)
+                : new NamedCall(at, request.client(), request.kind().name(), false);
     }
 
     /** See {@link ServiceRunner#runningCall}. */
@@ -98,6 +136,14 @@ final class Replay {
      * checkpoint, or to the end of the epoch if one was ordered. So an acknowledged change takes effect, with its migration.
      */
     Outcome run(SequenceNumber last, Consumer<String> progress) throws IOException {
+        return run(last, last, progress);
+    }
+
+    /**
+     * Also lets the requests after {@code last} use up their numbers, up to {@code numbered}: their sessions could not go on otherwise.
+     * These requests have to be {@linkplain #refuse refused}.
+     */
+    Outcome run(SequenceNumber last, SequenceNumber numbered, Consumer<String> progress) throws IOException {
         Execution execution = parts.execution;
         recorded = tail.resultsAfter(execution.executed());
         while (!execution.hasEnded() && last.isAfter(execution.executed())) {
@@ -111,6 +157,10 @@ final class Replay {
             // The replicas went on in this epoch, so they did not execute the batch that has ended it here.
             throw anotherState(stable);
         }
+        while (!execution.hasEnded() && numbered.isAfter(execution.executed())) {
+            SequenceNumber at = execution.executed().next();
+            execute(at, onlyRequests(tail.batch(at).orElseThrow()), false);
+        }
         while (!execution.hasEnded() && !isAtRest()) {
             execute(execution.executed().next(), Batches.nullBatch(), false);
         }
@@ -120,8 +170,13 @@ final class Replay {
                 .map(end -> config.followedBy(
                         end.configuration(), at, config.epoch().state()))
                 .orElse(config);
-        recorded.keySet().forEach(givenUp -> changed.put(givenUp, List.of()));
-        return new Outcome(reached, at, after, new ChangedResults(changed));
+        recorded.forEach((givenUp, results) -> noteChange(givenUp, List.of(), results));
+        return new Outcome(reached, at, after, new ChangedResults(changed, sources));
+    }
+
+    /** A batch may have been given up for its time. */
+    private static Batch onlyRequests(Batch batch) {
+        return new Batch(Optional.empty(), batch.requests(), ProposedValues.NONE, batch.encoded(), batch.digest());
     }
 
     /** An epoch can begin only after position 0. */
@@ -157,6 +212,7 @@ final class Replay {
         parts.execution.advance(next -> Optional.of(batch).filter(same -> next.equals(at)));
         List<Bookkeeping> atCheckpoint = new ArrayList<>();
         for (Effect effect : parts.effects.take()) {
+            backups.ifPresent(files -> files.machine().replays(effect));
             if (effect instanceof Effect.Execute execute) {
                 List<Digest> digests = new ArrayList<>(List.of(ReplayCheck.NONE));
                 call(execute, event -> {
@@ -201,16 +257,22 @@ final class Replay {
 
     /** @param digests of the batch's results so far, after each of them: replicas record large results in portions */
     private void compare(SequenceNumber at, List<Digest> digests, Batch batch) {
-        Set<Digest> before = recorded.remove(at);
-        if (before != null && !new TreeSet<>(digests).containsAll(before)) {
-            changed.put(
+        Set<Digest> unmet = new TreeSet<>(Objects.requireNonNullElse(recorded.remove(at), Set.of()));
+        digests.forEach(unmet::remove);
+        if (!unmet.isEmpty()) {
+            noteChange(
                     at,
                     batch.requests().stream()
                             .filter(Request::isForService)
-                            .map(request ->
-                                    service.named(new Operation(request.client(), at, request.operation()), false))
-                            .toList());
+                            .map(request -> named(request, at))
+                            .toList(),
+                    unmet);
         }
+    }
+
+    private void noteChange(SequenceNumber at, List<NamedCall> calls, Set<Digest> earlierResults) {
+        changed.put(at, calls);
+        backups.ifPresent(files -> sources.put(at, files.recording(at, earlierResults)));
     }
 
     private static void requireCertified(StableCertificate certificate, StateImage image) throws IOException {

@@ -5,13 +5,11 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapLoader;
 import dev.quorate.core.runtime.Seeds;
 import dev.quorate.core.smr.state.StateImage;
-import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.StoreOwner;
-import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -42,16 +40,16 @@ final class SeededStore implements Closeable {
     /** Null until it is needed: a service without a map leaves no engine's files. */
     private StateEngine engine;
 
-    SeededStore(Path directory, StoreOwner owner) throws IOException {
+    SeededStore(Path directory, StoreOwner owner, Machine machine) throws IOException {
         requireNone(directory);
         target = directory;
         temporary = directory.resolve(TEMPORARY);
         existed = PrivateFiles.exists(directory);
         if (Files.exists(temporary)) {
-            StoppedStore.open(new DirectoryDisk(temporary)).close(); // Throws if another command is filling it.
+            StoppedStore.open(machine.disk(temporary)).close(); // Throws if another command is filling it.
             deleteTemporary();
         }
-        store = FileStore.in(temporary).open(owner).store();
+        store = machine.store(temporary).open(owner).store();
     }
 
     /** Whether a directory is missing, or holds nothing of a store. */

@@ -71,9 +71,9 @@ public final class Seeding {
             List<SeededStore> seeded = new ArrayList<>();
             for (int number : replicas) {
                 StoreOwner owner = new StoreOwner(clusterId, new ReplicaId(number));
-                seeded.add(open.add(new SeededStore(folder.storeDirectory(number), owner)));
+                seeded.add(open.add(new SeededStore(folder.storeDirectory(number), owner, backups.machine())));
             }
-            Replay replay = new Replay(backups.config(), backups.tail(), service);
+            Replay replay = new Replay(backups, service);
             install(backups, replay, service, seeded.get(0), progress);
             Replay.Outcome outcome = replay.run(last, progress);
             SequenceNumber begin = begin(outcome, clusterId);
@@ -137,7 +137,8 @@ public final class Seeding {
      *
      * @return the position of the state
      */
-    public static SequenceNumber seed(ClusterFolder folder, int number, Path backup, Consumer<String> progress)
+    public static SequenceNumber seed(
+            ClusterFolder folder, int number, Path backup, Consumer<String> progress, Machine machine)
             throws IOException {
         ClusterConfig config = folder.config();
         StoreOwner owner = new StoreOwner(config.clusterId(), new ReplicaId(number));
@@ -152,7 +153,7 @@ public final class Seeding {
             throw new ConfigException(backup + " is of " + file.config().epoch() + ", but " + folder.configFile()
                     + " is still of " + config.epoch() + ": copy the current cluster.yaml from a running replica");
         }
-        try (SeededStore store = new SeededStore(folder.storeDirectory(number), owner)) {
+        try (SeededStore store = new SeededStore(folder.storeDirectory(number), owner, machine)) {
             file.readState((image, nodes) -> {
                 store.loadMap(at, image, nodes, progress);
                 if (file.config().versions().service() == config.versions().service()) {

@@ -15,7 +15,6 @@ import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.storage.StoredSnapshot;
-import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -96,22 +95,37 @@ public final class StoreBackup {
             BackupTarget target,
             Consumer<String> progress)
             throws IOException {
+        return write(folder, replicas, others, serviceFiles, upTo, target, progress, Machine.LOCAL);
+    }
+
+    /** Reads the stores from the disks of {@code machine}. */
+    public static Outcome write(
+            ClusterFolder folder,
+            Collection<Integer> replicas,
+            List<Path> others,
+            SortedMap<String, Bytes> serviceFiles,
+            Optional<SequenceNumber> upTo,
+            BackupTarget target,
+            Consumer<String> progress,
+            Machine machine)
+            throws IOException {
         ClusterConfig given = folder.config();
         Trust trust = Trust.in(given).withUsigOf(folder.path());
         try (Closeables open = new Closeables()) {
             List<Source> sources = new ArrayList<>();
             for (int number : new TreeSet<>(replicas)) {
                 progress.accept("reading " + folder.storeDirectory(number));
-                sources.add(source(folder.storeDirectory(number), given, number, open));
+                sources.add(source(folder.storeDirectory(number), given, number, open, machine));
             }
             return new StoreBackup(sources, VerifiedFile.readAll(others, trust, progress), progress)
                     .write(target, serviceFiles, upTo, trust.usig());
         }
     }
 
-    private static Source source(Path directory, ClusterConfig given, int number, Closeables open) throws IOException {
+    private static Source source(Path directory, ClusterConfig given, int number, Closeables open, Machine machine)
+            throws IOException {
         ReplicaId id = ClusterFolder.replica(given, number).id();
-        StoppedStore store = open.add(StoppedStore.open(new DirectoryDisk(directory)));
+        StoppedStore store = open.add(StoppedStore.open(machine.disk(directory)));
         StoreOwner expected = new StoreOwner(given.clusterId(), new ReplicaId(number));
         if (store.owner().isPresent() && !store.owner().get().equals(expected)) {
             throw new StoreException(

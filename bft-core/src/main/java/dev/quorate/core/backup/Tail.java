@@ -220,6 +220,13 @@ final class Tail {
         return all.subMap(low, false, reached.plus(config.limits().get(Limit.WINDOW)), true);
     }
 
+    /** Whether some replica is said to have given results with one of these digests at a position. */
+    boolean records(SequenceNumber at, Set<Digest> digests) {
+        return results.entrySet().stream()
+                .anyMatch(ofOne -> digests.stream()
+                        .anyMatch(digest -> ofOne.getValue().containsKey(new Results(ofOne.getKey(), at, digest))));
+    }
+
     /** Whether the frames of another tail would change nothing that this one proves after {@code low}. */
     boolean covers(Tail other, SequenceNumber low) {
         Tail both = new Tail(config, usig);

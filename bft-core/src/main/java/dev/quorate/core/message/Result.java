@@ -1,6 +1,8 @@
 package dev.quorate.core.message;
 
 import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * How a request ended: the same at every correct replica.
@@ -61,5 +63,11 @@ public record Result(Outcome outcome, Bytes value) {
 
     public static Result error(Outcome outcome) {
         return new Result(outcome, Bytes.EMPTY);
+    }
+
+    /** The result of a request that the administrators have refused or given up. */
+    public static Result refusedByDecision(int maxResultBytes) {
+        byte[] reason = "The administrators have refused this call".getBytes(StandardCharsets.UTF_8);
+        return refused(Bytes.wrap(Arrays.copyOf(reason, Math.min(reason.length, maxResultBytes))));
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.core.service;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +76,9 @@ public final class ServiceRunner {
     /** The version of the service's present state. */
     private int version;
 
+    /** Only a replay outside of a replica refuses calls. */
+    private BiPredicate<ClientId, SequenceNumber> isRefused = (client, at) -> false;
+
     /** For a service in version 0. */
     public ServiceRunner(ReplicatedService service, Limits limits) {
         this(service, limits, 0);
@@ -101,6 +106,11 @@ public final class ServiceRunner {
     /** Takes the rules of a new epoch. On any thread: nobody waits for the results of the epoch before any more. */
     public void use(CallRules next) {
         rules = next;
+    }
+
+    /** From now on, the calls of these clients at these positions end without running, because administrators have decided so. */
+    public void refuse(BiPredicate<ClientId, SequenceNumber> refused) {
+        isRefused = refused;
     }
 
     /** What the latest calls have done. */
@@ -288,6 +298,11 @@ public final class ServiceRunner {
 
     private Result execute(Operation operation) {
         try {
+            if (isRefused.test(operation.client(), operation.sequenceNumber())) {
+                byte[] reason =
+                        Result.refusedByDecision(rules.maxResultBytes()).value().toArray();
+                return result(service.answerRefused(operation, new OperationRefusedException(reason)), operation);
+            }
             return result(service.execute(operation), operation);
         } catch (FailedAssertionException e) {
             log("failed an assertion in", operation, e.error());

@@ -170,6 +170,14 @@ public final class KeyValueStore extends MapService {
         migration.restore(in);
     }
 
+    @Override
+    public byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
+        if (!isMigrated()) {
+            throw refusal; // A store on the heap understands no keys.
+        }
+        return super.answerRefused(operation, refusal);
+    }
+
     /** As in {@link MapService}, but declares no checked exception. From level 3 on it may still throw an {@link OperationRefusedException}. */
     @Override
     public byte[] execute(Operation operation) {

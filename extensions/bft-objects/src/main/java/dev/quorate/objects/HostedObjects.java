@@ -162,22 +162,49 @@ final class HostedObjects {
     /** Reads a call, unless a {@link Guarded} object refuses its client. */
     private Call admit(Operation operation, StateMap state, boolean isOrdered) throws OperationRefusedException {
         Methods.Found found = methods.in(operation.serviceVersion()).find(operation.bytes(), operation.rules());
-        Optional<Guarded> guard = targets.get(found.signature()).guard(isOrdered);
+        requireAdmitted(found.signature(), operation, state, isOrdered);
+        return found.read();
+    }
+
+    /** Whether the client of an ordered operation may call any method. Each guard has the budget of a call. */
+    boolean admitsAnyCall(Operation operation, ServiceMap map) {
+        for (HostedObject object : objects.values()) {
+            for (Signature signature : object.signatures()) {
+                if (signature.since() <= operation.serviceVersion() && isAdmitted(signature, operation, map)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean isAdmitted(Signature signature, Operation operation, ServiceMap map) {
+        try {
+            map.read(operation, () -> {
+                requireAdmitted(signature, operation, map.view(), true);
+                return ReadResult.of(new byte[0]);
+            });
+            return true;
+        } catch (Exception e) {
+            return false; // A call of this method would end in the same exception.
+        }
+    }
+
+    private void requireAdmitted(Signature signature, Operation operation, StateMap state, boolean isOrdered)
+            throws OperationRefusedException {
+        Optional<Guarded> guard = targets.get(signature).guard(isOrdered);
         if (guard.isPresent()) {
             current.begin(operation, isOrdered);
             tables.begin(state, false);
             try {
-                if (!guard.get()
-                        .admits(operation.client(), found.signature().method().getName())) {
-                    throw new OperationRefusedException(operation.client() + " may not call "
-                            + found.signature().name());
+                if (!guard.get().admits(operation.client(), signature.method().getName())) {
+                    throw new OperationRefusedException(operation.client() + " may not call " + signature.name());
                 }
             } finally {
                 tables.end();
                 current.end();
             }
         }
-        return found.read();
     }
 
     private byte[] run(Call call, Operation operation, StateMap state, boolean isOrdered) throws Exception {

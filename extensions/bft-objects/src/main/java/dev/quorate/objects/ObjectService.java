@@ -57,7 +57,7 @@ import java.util.function.Supplier;
  */
 public sealed class ObjectService extends MapService permits PredictingObjects {
     private final HostedObjects objects;
-    private final KeyedCalls keyed = new KeyedCalls(this, Layout.OUTCOMES);
+    private final KeyedCalls keyed = new KeyedCalls(this, Layout.OUTCOMES, this::hasRights);
     /** Null outside of simulations. */
     private RestoredTwin twin;
 
@@ -194,6 +194,19 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         } finally {
             objects.noteUseOf(state());
         }
+    }
+
+    @Override
+    public final byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
+        try {
+            return super.answerRefused(operation, refusal);
+        } finally {
+            objects.noteUseOf(state());
+        }
+    }
+
+    private boolean hasRights(Operation operation) {
+        return objects.admitsAnyCall(operation, serviceMap());
     }
 
     private byte[] transactWithoutKey(Operation operation) throws Exception {

@@ -2,7 +2,6 @@ package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.CallRules;
-import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
@@ -26,12 +25,9 @@ import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Batches;
-import dev.quorate.crypto.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -102,7 +98,7 @@ public final class Execution {
     private boolean abandoned;
 
     /** Only a replay outside of a replica refuses requests. */
-    private BiPredicate<ClientId, SequenceNumber> isRefused = (client, at) -> false;
+    private BiPredicate<Request, SequenceNumber> isRefused = (request, at) -> false;
 
     public Execution(
             Window window,
@@ -130,8 +126,13 @@ public final class Execution {
         this.rules = CallRules.of(epochEnd.config());
     }
 
-    /** From now on, the requests of these clients at these positions have no effect, because administrators have decided so. */
-    public void refuse(BiPredicate<ClientId, SequenceNumber> requests) {
+    /**
+     * From now on, these requests only use up their numbers, because administrators have decided so. Calls of the service are still
+     * given to its runner, which has to refuse the same ones: a key's outcome is part of the service's state.
+     *
+     * @param requests is asked once for each request that is next in its session
+     */
+    public void refuse(BiPredicate<Request, SequenceNumber> requests) {
         isRefused = requests;
     }
 
@@ -209,22 +210,24 @@ public final class Execution {
         NavigableMap<Integer, Result> answered = new TreeMap<>();
         List<Operation> operations = new ArrayList<>();
         AgreedValues agreed = agree(batch.values());
-        int index = 0; // Refused calls count, so that the others keep their random numbers.
+
         batch.ofReplica().ifPresent(ordered -> execute(ordered, at));
         for (Request request : batch.requests()) {
             RequestId id = request.id();
             switch (sessions.schedule(id, at)) {
                 case EXECUTE -> {
-                    if (isRefused.test(id.client(), at)) {
-                        answered.put(fresh.size(), refusal());
-                    } else if (!request.isForService()) {
-                        answered.put(fresh.size(), answer(request, at));
+                    boolean runs = !isRefused.test(request, at);
+                    if (request.isForService()) {
+                        if (runs) {
+                            checkpointRequests.onOperation(at);
+                        }
+                        operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size())
+                                .withRules(rules));
                     } else {
-                        checkpointRequests.onOperation(at);
-                        operations.add(
-                                new Operation(id.client(), at, request.operation(), agreed, index).withRules(rules));
+                        answered.put(
+                                fresh.size(),
+                                runs ? answer(request, at) : Result.refusedByDecision(rules.maxResultBytes()));
                     }
-                    index += request.isForService() ? 1 : 0;
                     fresh.add(request);
                     pool.settle(id, sessions.scheduled(id));
                     if (id.number() == 1) {
@@ -247,11 +250,6 @@ public final class Execution {
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, requests));
         effects.add(new Effect.Execute(at, operations, epochEnd.migrationAt(at)));
-    }
-
-    private Result refusal() {
-        byte[] reason = "The administrators have refused this call".getBytes(StandardCharsets.UTF_8);
-        return Result.refused(Bytes.wrap(Arrays.copyOf(reason, Math.min(reason.length, rules.maxResultBytes()))));
     }
 
     /** Executes a request that is for the replica itself. */
