@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
@@ -26,6 +27,9 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** A service with three bugs, which a program of its own runs and operates. */
 final class Notebook extends MapService {
+    private static final Bytes OUTCOMES = Bytes.fromHex("ff");
+
+    private final KeyedCalls keyed = new KeyedCalls(this, OUTCOMES);
     private final int flaw;
 
     /** @param flaw what {@code draw} returns and stores, which has to be the same at all replicas */
@@ -59,6 +63,11 @@ final class Notebook extends MapService {
         return client.invoke(operation.getBytes(UTF_8)).thenApply(result -> new String(result, UTF_8));
     }
 
+    @Override
+    public byte[] execute(Operation operation) throws Exception {
+        return keyed.execute(operation, super::execute);
+    }
+
     /** Appends a line, and returns all lines. An empty operation only reads. */
     @Override
     protected byte[] execute(Operation operation, StateMap state) {
@@ -72,12 +81,12 @@ final class Notebook extends MapService {
         if (!line.isEmpty()) {
             state.put(
                     Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
-                            .putLong(state.size())
+                            .putLong(keyed.withoutOutcomes(state).size())
                             .array()),
                     Bytes.wrap(line.getBytes(UTF_8)));
         }
         StringJoiner all = new StringJoiner(" ");
-        state.withPrefix(Bytes.EMPTY)
+        state.range(Bytes.EMPTY, Optional.of(OUTCOMES))
                 .forEach(entry -> all.add(new String(entry.value().toArray(), UTF_8)));
         return all.toString().getBytes(UTF_8);
     }
@@ -94,7 +103,7 @@ final class Notebook extends MapService {
 
     @Override
     public Optional<String> methodOf(Operation operation) {
-        return Optional.of(operation.asString());
+        return Optional.of(KeyedCalls.withoutKey(operation).asString());
     }
 
     @Override

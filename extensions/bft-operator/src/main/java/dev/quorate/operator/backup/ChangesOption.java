@@ -3,7 +3,14 @@ package dev.quorate.operator.backup;
 import dev.quorate.core.ChangedResults;
 import dev.quorate.core.NumberRanges;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -39,7 +46,19 @@ final class ChangesOption {
         } else {
             out.println("These results change, although clients may have been told them:");
             changes.lines().forEach(line -> out.println("  " + line));
+            listSources(changes, out);
         }
+    }
+
+    private static void listSources(ChangedResults changes, PrintWriter out) {
+        Map<List<Path>, NumberRanges> positions = new LinkedHashMap<>();
+        changes.sources()
+                .forEach((at, files) -> positions.put(
+                        files, positions.getOrDefault(files, NumberRanges.NONE).with(LongStream.of(at.value()))));
+        positions.forEach((files, at) ->
+                out.println("The earlier results at " + at + " are recorded " + (files.size() == 1 ? "only " : "")
+                        + "in " + files.stream().map(Text::quote).collect(Collectors.joining(", ")) + "."));
+        out.println("A faulty party can invent results in its own file. If you distrust a file, leave it out.");
     }
 
     static CliException missing(ChangedResults changes) {

@@ -5,6 +5,7 @@ import dev.quorate.core.ChangedResults;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Decision;
+import dev.quorate.core.Fingerprint;
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.NumberRanges;
 import dev.quorate.core.Recovery;
@@ -14,6 +15,7 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.operator.change.ChangeFile;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.Text;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -86,6 +89,14 @@ public final class RecoverCommand implements Callable<Integer> {
     @Mixin
     private ChangesOption consent;
 
+    @Option(
+            names = "--fingerprint",
+            paramLabel = "HEX",
+            converter = FingerprintArgument.class,
+            preprocessor = FingerprintArgument.Groups.class,
+            description = "Sign the decision with this fingerprint, even if it does more than your options say.")
+    private Fingerprint fingerprint;
+
     @Option(names = "--dry-run", description = "Say what would happen, and neither sign nor change anything.")
     private boolean dryRun;
 
@@ -119,13 +130,13 @@ public final class RecoverCommand implements Callable<Integer> {
         command.path = folder;
         ClusterConfig inForce = Program.of(spec).config(folder);
         try (Pipes pipes = new Pipes(folder)) {
-            command.carryOut(Inbox.of(pipes.asFiles(files)), inForce);
+            command.carryOut(Inbox.of(pipes.asFiles(files), inForce), inForce);
         }
     }
 
     private void carryOut(Inbox inbox, ClusterConfig inForce) throws IOException {
         Decision given = inbox.decision().orElseThrow(() -> CliException.mistake("name the signed decisions, too"));
-        if (!given.end().isAfter(inForce.epoch().begin())) {
+        if (isPast(given, inForce)) {
             // A supervisor repeats the command, also after further epochs have ended.
             spec.commandLine()
                     .getOut()
@@ -142,13 +153,20 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
+    private static boolean isPast(Decision decision, ClusterConfig inForce) {
+        return !decision.end().isAfter(inForce.epoch().begin());
+    }
+
     /** The files that the parties have exchanged. */
     private record Inbox(List<Path> backups, Optional<Decision> decision) {
-        static Inbox of(List<Path> files) throws IOException {
+        static Inbox of(List<Path> files, ClusterConfig inForce) throws IOException {
             List<Path> backups = new ArrayList<>();
             Optional<Decision> all = Optional.empty();
             for (Path file : files) {
                 Optional<Decision> one = new ChangeFile(file).decision();
+                // The administrators of a past decision may have changed since, and no command acts on one.
+                one.filter(decision -> !isPast(decision, inForce))
+                        .ifPresent(decision -> new ChangeFile(file).requireGenuine(decision.signed(), inForce));
                 if (one.isEmpty()) {
                     backups.add(file);
                 } else if (all.isEmpty()) {
@@ -172,7 +190,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         ClusterConfig inForce = Program.of(spec).config(path);
         try (Pipes pipes = new Pipes(path)) {
-            recover(Inbox.of(pipes.asFiles(files)), inForce);
+            recover(Inbox.of(pipes.asFiles(files), inForce), inForce);
         }
         return 0;
     }
@@ -181,10 +199,17 @@ public final class RecoverCommand implements Callable<Integer> {
         inbox.decision().ifPresent(given -> given.next(inForce));
         try (Recovery recovery = open(inbox)) {
             Decision decision = execute(recovery, inbox, inForce);
+            if (fingerprint != null && !fingerprint.equals(decision.fingerprint())) {
+                throw CliException.failure(
+                        "nothing has been signed: the decision has another fingerprint than you have named. Compare your files with those of the other parties");
+            }
             if (dryRun) {
                 return;
             }
             if (!isComplete(decision, inForce)) {
+                if (fingerprint == null && !recovery.followsFrom(typed())) {
+                    throw notNamed(decision);
+                }
                 decision = sign(decision, inForce, recovery.changes());
             }
             if (!isComplete(decision, inForce)) {
@@ -228,8 +253,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     /** Executes the log, and says what the decision does. */
     private Decision execute(Recovery recovery, Inbox inbox, ClusterConfig inForce) throws IOException {
-        Decision.Terms terms =
-                new Decision.Terms(refusals, revoked, Optional.ofNullable(upTo).map(SequenceNumber::new));
+        Decision.Terms terms = typed();
         inbox.decision().ifPresent(given -> requireSame(terms, given.terms()));
         ScheduledExecutorService watch = watchForHangs(recovery);
         Decision decision;
@@ -246,11 +270,29 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         ChangeFile.describe(decision, inForce, out);
+        listRefused(recovery, decision, out);
         ChangesOption.list(recovery.changes(), out);
         if (inbox.backups().size() < inForce.n()) {
             out.println("Only the backups of all " + inForce.n() + " stores are sure to record every result.");
         }
         return decision;
+    }
+
+    private Decision.Terms typed() {
+        return new Decision.Terms(refusals, revoked, Optional.ofNullable(upTo).map(SequenceNumber::new));
+    }
+
+    private static void listRefused(Recovery recovery, Decision decision, PrintWriter out) {
+        List<NamedCall> refused = recovery.refused();
+        out.println(refused.isEmpty() ? "No call in the log is refused." : "These calls in the log do not run:");
+        refused.stream()
+                .collect(Collectors.groupingBy(call -> call, LinkedHashMap::new, Collectors.counting()))
+                .forEach((call, times) -> out.println("  " + call + (times == 1 ? "" : " (" + times + " times)")));
+        long checkpoint = recovery.checkpoint().value();
+        if (checkpoint > 0 && decision.terms().refusals().stream().anyMatch(calls -> calls.from() <= checkpoint)) {
+            out.println(
+                    "All calls up to position " + checkpoint + " stay, because the stable checkpoint includes them.");
+        }
     }
 
     private static void requireSame(Decision.Terms typed, Decision.Terms signed) {
@@ -285,7 +327,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private Decision sign(Decision decision, ClusterConfig inForce, ChangedResults changes) throws IOException {
-        requireTyped(decision.terms());
+
         if (!consent.accepted().containsAll(changes.positions())) {
             throw ChangesOption.missing(changes);
         }
@@ -301,18 +343,18 @@ public final class RecoverCommand implements Callable<Integer> {
         return signed;
     }
 
-    /** A decision may lie among the backups unnoticed, so nobody signs refusals or revocations that they have not typed. */
-    private void requireTyped(Decision.Terms terms) {
-        if (refusals.isEmpty()
-                && revoked.isEmpty()
-                && !(terms.refusals().isEmpty() && terms.revoked().isEmpty())) {
-            String options =
-                    terms.refusals().stream().map(calls -> " --refuse " + calls).collect(Collectors.joining())
-                            + (terms.revoked().isEmpty() ? "" : " --revoke " + terms.revoked());
-            throw CliException.failure(
-                    "nothing has been signed: the decision in the files refuses calls or revokes clients. If you agree, add"
-                            + options);
-        }
+    /** A decision may lie among the backups unnoticed, so nobody signs what they have not typed. */
+    private CliException notNamed(Decision decision) {
+        Decision.Terms terms = decision.terms();
+        String options =
+                terms.refusals().stream().map(calls -> " --refuse " + calls).collect(Collectors.joining())
+                        + (terms.revoked().isEmpty() ? "" : " --revoke " + terms.revoked());
+        boolean lacksOptions = refusals.isEmpty() && revoked.isEmpty() && !options.isEmpty();
+        return CliException.failure(
+                "nothing has been signed: the decision in the files "
+                        + (lacksOptions
+                                ? "refuses calls or revokes clients. If you agree, add" + options
+                                : "gives up batches, or differs from your cluster.yaml, as shown above. If you agree, confirm its fingerprint with the other parties, and name it with --fingerprint"));
     }
 
     private static boolean isComplete(Decision decision, ClusterConfig inForce) {

@@ -13,6 +13,7 @@ import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -22,6 +23,8 @@ import java.util.stream.Stream;
 public record ChangeFile(Path path) {
     /** The largest configuration, and as much again for signatures. */
     static final int MAX_BYTES = 2 * SignedChange.MAX_CONFIGURATION_BYTES;
+
+    private static final String SEND_AGAIN = "Have it sent again as a binary file, for example in a zip archive";
 
     /** Where a command leaves a change of that configuration. */
     static ChangeFile in(ClusterFolder folder, ClusterConfig inForce) {
@@ -42,10 +45,38 @@ public record ChangeFile(Path path) {
 
     /** The decision in this file; empty if it holds something else. */
     public Optional<Decision> decision() throws IOException {
+        SignedChange content;
         try {
-            return Files.isRegularFile(path) ? Decision.in(read()) : Optional.empty();
+            if (!Files.isRegularFile(path)) {
+                return Optional.empty();
+            }
+            content = read();
         } catch (CliException e) {
             return Optional.empty();
+        }
+        return decisionIn(content);
+    }
+
+    Optional<Decision> decisionIn(SignedChange content) {
+        Optional<Decision> decision = Decision.in(content);
+        if (decision.isEmpty()
+                && new String(content.configuration().toArray(), StandardCharsets.ISO_8859_1)
+                        .contains("quorate-decision ")) {
+            throw CliException.mistake(
+                    path + " is a decision that was altered on its way, or is of a later release. " + SEND_AGAIN);
+        }
+        return decision;
+    }
+
+    /** Verifies the signatures that were read from this file. No command counts them, or adds to them, before that. */
+    public void requireGenuine(SignedChange content, ClusterConfig inForce) {
+        try {
+            content.requireGenuine(inForce);
+        } catch (ConfigException e) {
+            throw CliException.mistake(
+                    path + " was altered on its way, or does not apply to this cluster.yaml: " + e.getMessage() + ". "
+                            + SEND_AGAIN,
+                    e);
         }
     }
 
@@ -67,6 +98,7 @@ public record ChangeFile(Path path) {
     /** What the change leads to. Compared with an older configuration, it could hide that it undoes a later change. */
     ClusterConfig next(SignedChange change, ClusterConfig inForce) {
         ClusterConfig next = successor(change, inForce);
+        requireGenuine(change, inForce);
         // Replicas accept both of these, but no command makes them, and a signer would not see them.
         if (next.versions().isOfLaterRelease()) {
             throw CliException.mistake(
@@ -91,12 +123,13 @@ public record ChangeFile(Path path) {
     }
 
     /** Adds signatures to those that are there, if any, and returns all. Another change stays as it is. */
-    SignedChange add(SignedChange signed) throws IOException {
+    SignedChange add(SignedChange signed, ClusterConfig inForce) throws IOException {
         SignedChange there = Files.exists(path) ? read() : signed;
         if (!there.configuration().equals(signed.configuration())) {
             throw CliException.mistake("nothing has been changed: " + path
                     + " holds another change that waits for signatures; carry that out first, or delete it");
         }
+        requireGenuine(there, inForce);
         SignedChange all = there.with(signed);
         PrivateFiles.giveToFolderOwner(Files.write(path, all.encode().toArray()));
         return all;

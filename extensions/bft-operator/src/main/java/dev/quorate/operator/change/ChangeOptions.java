@@ -125,7 +125,7 @@ class ChangeOptions {
                 }
                 signed = SignedChange.of(inForce, next, folder().signers(inForce));
                 if (!isComplete(signed, inForce)) {
-                    signed = file.add(signed);
+                    signed = file.add(signed, inForce);
                 }
             } catch (IllegalArgumentException e) {
                 pending.discard();

@@ -19,6 +19,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -76,8 +77,9 @@ public final class SignCommand implements Callable<Integer> {
         ChangeFile waiting = new ChangeFile(file);
         SignedChange change = waiting.read();
         PrintWriter out = spec.commandLine().getOut();
-        ClusterConfig next = Decision.in(change)
-                .map(decision -> ChangeFile.describe(decision, inForce, out))
+        Optional<Decision> decided = waiting.decisionIn(change);
+        decided.ifPresent(decision -> waiting.requireGenuine(change, inForce));
+        ClusterConfig next = decided.map(decision -> ChangeFile.describe(decision, inForce, out))
                 .orElseGet(() -> describe(waiting.next(change, inForce), inForce, out));
         new Enrolments(path).reportChange(spec, inForce, next);
         if (dryRun) {
@@ -86,7 +88,7 @@ public final class SignCommand implements Callable<Integer> {
         if (outside.export != null) {
             export(change.bytesToSign(inForce));
         } else {
-            SignedChange more = waiting.add(sign(change, inForce, folder));
+            SignedChange more = waiting.add(sign(change, inForce, folder), inForce);
             out.printf(
                     "%s has %d of the %d signatures that are needed%n",
                     file, more.signatures().size(), SignedChange.needed(inForce));
