@@ -8,8 +8,10 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
@@ -19,7 +21,9 @@ import dev.quorate.simulator.node.client.SessionRun;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Changes the configuration of a run's cluster, one change after the other, and starts the replicas and clients that join. */
 final class Operator implements SimNetwork.Node {
@@ -31,6 +35,10 @@ final class Operator implements SimNetwork.Node {
     private final SessionRun driver;
     private final Machines machines;
     private final boolean hasty;
+
+    /** Whether its client waits for each change. Otherwise the client only orders it, and may miss every HANDOVER. */
+    private final boolean waits;
+
     private final Deque<PlannedChange> waiting = new ArrayDeque<>();
     /** The machine of the replica that joins next. */
     private int spare;
@@ -38,6 +46,9 @@ final class Operator implements SimNetwork.Node {
     private int newClient;
 
     private long lastTicket;
+
+    /** The changes that its client waits for, by ticket. */
+    private final Map<Long, ClusterConfig> awaited = new TreeMap<>();
     /** What it does when it hears of another epoch, or after a while. */
     private Runnable onNews = () -> {};
 
@@ -66,13 +77,33 @@ final class Operator implements SimNetwork.Node {
      */
     Operator(World world, Keyring keyring, ClientId id, int firstSpare, Machines machines, boolean hasty) {
         this.hasty = hasty;
+        this.waits = world.seed().stream("swarm: operator waits").fraction() >= 0.5;
         this.world = world;
         this.keyring = keyring;
         this.id = id;
         this.spare = firstSpare;
         this.newClient = id.value() + 1;
         this.machines = machines;
-        this.driver = new SessionRun(world, id, 1, (ticket, result) -> {});
+        this.driver = new SessionRun(world, id, 1, this::ended);
+    }
+
+    private void ended(long ticket, Optional<Result> result) {
+        ClusterConfig wanted = awaited.remove(ticket);
+        if (waits
+                && result.filter(answer -> answer.outcome() == Result.Outcome.OK)
+                        .isPresent()
+                && wanted.epoch().number() != config().epoch().number()) {
+            world.violated(Invariant.EPOCHS.violated(
+                    id + " is told in " + config().epoch() + " that its change to " + wanted.epoch() + " is in force"));
+        }
+    }
+
+    private void requireDecidedChangesEnded() {
+        if (awaited.values().stream()
+                .anyMatch(wanted -> wanted.epoch().number() <= config().epoch().number())) {
+            world.violated(Invariant.LIVENESS.violated(
+                    id + " is in " + config().epoch() + ", and still waits for a change of an earlier one"));
+        }
     }
 
     ClientId id() {
@@ -144,9 +175,14 @@ final class Operator implements SimNetwork.Node {
     }
 
     private void send(ClusterConfig before, ClusterConfig next) {
-        driver.change(
-                ++lastTicket,
-                SignedChange.of(before, next, administrators(before)).encode());
+        lastTicket++;
+        SignedChange change = SignedChange.of(before, next, administrators(before));
+        if (waits) {
+            awaited.put(lastTicket, next);
+            driver.awaitChange(lastTicket, change);
+        } else {
+            driver.change(lastTicket, change.encode());
+        }
     }
 
     private void askAgain(ClusterConfig before, Optional<ClusterConfig> wanted) {
@@ -204,6 +240,7 @@ final class Operator implements SimNetwork.Node {
     public void receive(Packet packet, long sentAtNanos) {
         if (driver.receive(packet) instanceof Validation.Accepted accepted
                 && accepted.message().message() instanceof Handover) {
+            requireDecidedChangesEnded();
             machines.enter(driver.config());
             if (hasty) {
                 askingAgain.cancel();

@@ -59,6 +59,7 @@ public final class ClientProtocol {
     private final ClientParts parts;
 
     // What follows from the configuration in force.
+    private ClusterConfig config;
     private int n;
     private int weakQuorum;
     /** {@code w}: how many replicas have to send the same result. */
@@ -121,6 +122,7 @@ public final class ClientProtocol {
 
     private void configure(ClusterConfig config, Sealer by) {
         QuorumSystem quorums = QuorumSystem.of(config.protocol(), config.n());
+        this.config = config;
         n = config.n();
         view = config.epoch().firstView(n);
         weakQuorum = quorums.weak();
@@ -150,6 +152,11 @@ public final class ClientProtocol {
         unanswered.forEach(read -> order(read, effects));
         proofs.startOver(effects);
         watches.startOver(effects);
+    }
+
+    /** The configuration that the client is in, with its own timeouts. */
+    public ClusterConfig config() {
+        return config;
     }
 
     /** The view in which the client believes the replicas to be. */
@@ -223,6 +230,7 @@ public final class ClientProtocol {
             case WATCH_HEDGE -> watches.onHedge(timer.number(), effects);
             case WHOLE -> wholes.onTimer(outstanding.get(timer.number()), effects);
             case COMPLAIN -> complaints.onTimer(session, effects);
+            case EPOCH -> throw new IllegalArgumentException("the driver's own timer");
         }
     }
 

@@ -25,6 +25,8 @@ public record ClientTimer(Kind kind, long number) {
         /** The last replicas have had their time to answer the watch with that ticket. */
         WATCH_HEDGE,
         /** The watch with that ticket has waited as long as its caller wants. */
-        WATCH_END
+        WATCH_END,
+        /** Time for the driver to ask whether the epoch has ended; number 0. */
+        EPOCH
     }
 }

@@ -1,21 +1,26 @@
 package dev.quorate.core.driver;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,7 +30,11 @@ import java.util.OptionalLong;
  * unknown state, and the host has to {@link #close} it.
  */
 public final class ClientDriver {
+    private static final ClientTimer EPOCH_TIMER = new ClientTimer(ClientTimer.Kind.EPOCH, 0);
+    private static final Duration EPOCH_POLL = Duration.ofMillis(100);
+
     private final ClientHost host;
+    private final AwaitedChanges changes;
     private final TimerQueue<ClientTimer> timers = new TimerQueue<>();
     private ClientCore core;
     /** When the host will fire the timers; empty if it was not asked to. */
@@ -36,6 +45,7 @@ public final class ClientDriver {
     public ClientDriver(ClientCore core, ClientHost host) {
         this.core = core;
         this.host = host;
+        this.changes = new AwaitedChanges(host::deliver);
     }
 
     /** Its parts in the epoch that it is in. */
@@ -74,8 +84,19 @@ public final class ClientDriver {
             case READ_REPLY -> handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
             case PROOF_REPLY -> handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
             case WATCH_REPLY -> handle(new ClientEvent.WatchReplyReceived(message.as(WatchReply.class)));
-            case HANDOVER -> host.leave(message.as(Handover.class)).ifPresentOrElse(this::enter, this::close);
+            case HANDOVER -> follow(message.as(Handover.class));
             default -> host.answered(message);
+        }
+    }
+
+    private void follow(Verified<Handover> handover) {
+        Optional<ClientHost.Next> next = host.leave(handover);
+        changes.onHandover(core.protocol().config(), handover.message());
+        if (next.isPresent()) {
+            enter(next.get());
+        } else {
+            close();
+            host.removed();
         }
     }
 
@@ -88,12 +109,39 @@ public final class ClientDriver {
         host.connect();
     }
 
+    /** Asks for a change of the configuration. It ends like an invocation, but succeeds only when the change is in force. */
+    public void change(long ticket, SignedChange change) {
+        Duration timeout = core.protocol().config().limits().period(Limit.CLIENT_TIMEOUT);
+        changes.add(ticket, change, host.nanoTime() + timeout.toNanos());
+        handle(new ClientEvent.Invoke(ticket, change.encode(), Request.Kind.CHANGE));
+        pollEpoch();
+        planWake();
+    }
+
+    /** Asks all replicas while a change is awaited, because the HANDOVERs that they send unasked may get lost. */
+    private void pollEpoch() {
+        changes.expire(host.nanoTime());
+        if (!isClosed && !changes.isEmpty()) {
+            host.sendToAll(epochProbe());
+            timers.start(EPOCH_TIMER, host.nanoTime() + EPOCH_POLL.toNanos());
+        }
+    }
+
+    /** A message without effect. A replica in a later epoch answers it with this epoch's HANDOVER. */
+    public Verified<Inspect> epochProbe() {
+        return core.sealer().seal(new Inspect(core.id(), 0));
+    }
+
     /** The time of {@link ClientHost#wakeAt} has come. */
     public void fireTimers() {
         wakeNanos = OptionalLong.empty();
         long now = host.nanoTime();
         for (Optional<ClientTimer> due = timers.pollDue(now); due.isPresent(); due = timers.pollDue(now)) {
-            handle(new ClientEvent.TimerFired(due.get()));
+            if (due.get().equals(EPOCH_TIMER)) {
+                pollEpoch();
+            } else {
+                handle(new ClientEvent.TimerFired(due.get()));
+            }
         }
         planWake();
     }
@@ -117,7 +165,7 @@ public final class ClientDriver {
             timers.start(start.timer(), host.nanoTime() + start.delay().toNanos());
         } else if (effect instanceof ClientEffect.StopTimer stop) {
             timers.stop(stop.timer());
-        } else {
+        } else if (!changes.take(effect, core.protocol().config())) {
             host.deliver(effect);
         }
     }

@@ -44,6 +44,9 @@ public interface ClientHost {
      */
     Optional<Next> leave(Verified<Handover> handover);
 
+    /** The driver has closed, because {@link #leave} returned nothing. Invocations that are still open get no outcome. */
+    default void removed() {}
+
     /** Connects to the replicas of the epoch that {@link #leave} has named. Each counts as lost until it is {@linkplain ClientDriver#connected connected}. */
     void connect();
 

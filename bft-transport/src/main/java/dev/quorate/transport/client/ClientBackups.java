@@ -12,6 +12,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.backup.BackupChannel;
 import dev.quorate.core.backup.BackupTarget;
 import dev.quorate.core.backup.RunningBackup;
+import dev.quorate.core.client.Failures;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.RequestId;

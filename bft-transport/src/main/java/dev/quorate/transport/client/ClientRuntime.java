@@ -21,6 +21,7 @@ import dev.quorate.core.StateProof;
 import dev.quorate.core.backup.BackupFile;
 import dev.quorate.core.backup.BackupStream;
 import dev.quorate.core.backup.BackupTarget;
+import dev.quorate.core.client.Failures;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.Peer;

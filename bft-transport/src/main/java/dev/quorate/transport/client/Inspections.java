@@ -3,6 +3,7 @@ package dev.quorate.transport.client;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.client.Failures;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.runtime.ClientCore;

@@ -7,7 +7,6 @@ import dev.quorate.core.Epoch;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.KeyRange;
-import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
@@ -17,13 +16,13 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.client.Failures;
 import dev.quorate.core.driver.ClientDriver;
 import dev.quorate.core.driver.ClientHost;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.Handover;
-import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
@@ -59,7 +58,6 @@ import org.slf4j.LoggerFactory;
 /** Hosts the {@link ClientDriver} of one client: its channels, and the futures of its calls. Everything happens on its event loop. */
 final class NettySession {
     private static final Logger LOG = LoggerFactory.getLogger(NettySession.class);
-    private static final long ASK_AGAIN_MILLIS = 100;
 
     private final EventLoop loop;
     private final ClientDriver driver;
@@ -77,12 +75,10 @@ final class NettySession {
 
     private final OpenWatches watches = new OpenWatches();
     private final BackupAnswers backupAnswers = new BackupAnswers();
-    private final AwaitedChanges changes = new AwaitedChanges();
 
     /** Shared by all refusals: a stack trace for each would cost more than the requests that succeed. */
     private final InvocationException overloaded = Failures.of(Reason.OVERLOADED);
 
-    private Future<?> asking;
     private Future<?> waking;
     private volatile Dialers dialers = Dialers.NONE;
     /** The configuration in force, as far as this client knows. */
@@ -118,30 +114,11 @@ final class NettySession {
 
     /** Has the replicas change their configuration; {@code inForce} completes when they have. */
     void change(SignedChange change, CompletableFuture<ClusterConfig> inForce) {
-        CompletableFuture<byte[]> accepted = new CompletableFuture<>();
-        CompletableFuture<byte[]> unused = accepted.whenComplete((done, failure) -> {
-            if (failure != null) {
-                inForce.completeExceptionally(Failures.ofChange(failure, change, cluster));
-            }
-        });
-        changes.add(change, inForce);
-        start(accepted, ticket -> handleNext(new ClientEvent.Invoke(ticket, change.encode(), Request.Kind.CHANGE)));
-        guard(this::askForEpoch);
-    }
-
-    /** A replica in a later epoch answers it with this epoch's HANDOVER. */
-    private Verified<Inspect> anyQuestion() {
-        return driver.core().sealer().seal(new Inspect(id, 0));
-    }
-
-    /** Polls all replicas while a change is awaited. */
-    private void askForEpoch() {
-        cancel(asking);
-        if (closed.isEmpty() && changes.areAwaited(patience.period(Limit.CLIENT_TIMEOUT))) {
-            Verified<Inspect> question = anyQuestion();
-            connections.values().forEach(connection -> write(connection, question));
-            asking = loop.schedule(() -> guard(this::askForEpoch), ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
-        }
+        CompletableFuture<byte[]> ended = new CompletableFuture<>();
+        CompletableFuture<Boolean> unused = ended.handle((done, failure) ->
+                failure == null ? inForce.complete(cluster) : inForce.completeExceptionally(failure));
+        startGathered();
+        start(ended, ticket -> guard(() -> driver.change(ticket, change)));
     }
 
     void invoke(Bytes operation, CompletableFuture<byte[]> result) {
@@ -280,8 +257,6 @@ final class NettySession {
         invocations.clear();
         open.values().forEach(result -> result.completeExceptionally(why));
         watches.failAll(why);
-        cancel(asking);
-        changes.fail(why);
     }
 
     // --- channels
@@ -304,7 +279,7 @@ final class NettySession {
         sendUnderWay(replica.id(), connection);
         if (Epoch.isBefore(epoch.code(), connection.session())) {
             // An idle client has to follow, too: later, the key that it needs on the way may be gone.
-            guard(() -> write(connection, anyQuestion()));
+            guard(() -> write(connection, driver.epochProbe()));
         }
         return Optional.of(new Receiver() {
             private boolean repeated;
@@ -413,7 +388,7 @@ final class NettySession {
             NextEpoch next = sides.nextEpoch(cluster, handover.message(), patience);
             cluster = next.cluster();
             entering = next.own();
-            changes.began(handover.message().configuration(), cluster);
+
             try {
                 ClientCore core = sides.core(next);
                 connections.clear();
@@ -421,9 +396,14 @@ final class NettySession {
                 return Optional.of(new Next(entering, core));
             } catch (ConfigException e) {
                 LOG.warn("{} closes: the cluster does not admit its key any more: {}", id, e.getMessage());
-                close(Failures.notAdmitted());
+
                 return Optional.empty();
             }
+        }
+
+        @Override
+        public void removed() {
+            close(Failures.notAdmitted());
         }
 
         @Override

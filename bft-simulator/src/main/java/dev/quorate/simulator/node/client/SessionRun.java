@@ -6,6 +6,7 @@ import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.driver.ClientDriver;
@@ -159,9 +160,13 @@ public final class SessionRun {
         }
     }
 
-    /**
-     * Asks for a change of the configuration; {@code ticket} names the invocation.
-     */
+    /** Asks for a change of the configuration, and ends when that is in force; {@code ticket} names the invocation. */
+    public void awaitChange(long ticket, SignedChange change) {
+        notForService.add(ticket);
+        guard(change, () -> driver.change(ticket, change));
+    }
+
+    /** Only orders a change, and ends with the replicas' answer; {@code ticket} names the invocation. */
     public void change(long ticket, Bytes change) {
         notForService.add(ticket);
         handle(new ClientEvent.Invoke(ticket, change, Request.Kind.CHANGE));

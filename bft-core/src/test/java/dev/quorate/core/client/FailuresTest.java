@@ -1,4 +1,4 @@
-package dev.quorate.transport.client;
+package dev.quorate.core.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

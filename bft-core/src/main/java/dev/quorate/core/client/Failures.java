@@ -1,48 +1,28 @@
-package dev.quorate.transport.client;
+package dev.quorate.core.client;
 
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
-import dev.quorate.core.SignedChange;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
-import java.nio.charset.StandardCharsets;
 
 /** What the caller of a client is told when an invocation has no result. */
-final class Failures {
+public final class Failures {
     private Failures() {}
 
-    static InvocationException of(Reason reason) {
+    public static InvocationException of(Reason reason) {
         return new InvocationException(reason, message(reason));
     }
 
     /** What the cluster's answer means if it is no result. */
-    static InvocationException of(Result failure) {
+    public static InvocationException of(Result failure) {
         return failure.outcome() == Result.Outcome.REFUSED
                 ? InvocationException.refused(failure.value().toArray())
                 : of(reason(failure.outcome()));
     }
 
-    /** From level 2 on, replicas refuse a change without a reason. The client finds it by checking the change as they did. */
-    static Throwable ofChange(Throwable failure, SignedChange change, ClusterConfig inForce) {
-        if (!(failure instanceof InvocationException refusal)
-                || refusal.reason() != Reason.REFUSED
-                || !inForce.versions().has(Versions.Feature.REFUSALS_WITHOUT_REASON)) {
-            return failure;
-        }
-        String reason = "another change is about to be in force: make this one anew after it";
-        try {
-            change.verify(inForce);
-        } catch (IllegalArgumentException | ConfigException e) {
-            reason = e.getMessage();
-        }
-        return InvocationException.refused(reason.getBytes(StandardCharsets.UTF_8));
-    }
-
     /** Too few replicas answered, and some of them do not even talk to this client: the cause says why. */
-    static InvocationException notConnected(String refusals) {
+    public static InvocationException notConnected(String refusals) {
         InvocationException failure =
                 new InvocationException(Reason.TIMEOUT, message(Reason.TIMEOUT) + ". Not connected: " + refusals);
         failure.initCause(new ConfigException(refusals));
@@ -50,7 +30,7 @@ final class Failures {
     }
 
     /** A watch has ended without an answer. */
-    static InvocationException ofWatch(Reason reason) {
+    public static InvocationException ofWatch(Reason reason) {
         return new InvocationException(
                 reason,
                 reason == Reason.OVERLOADED
@@ -61,7 +41,7 @@ final class Failures {
     }
 
     /** The client has ended, since its state may be wrong. */
-    static InvocationException broken(Throwable cause) {
+    public static InvocationException broken(Throwable cause) {
         InvocationException failure = new InvocationException(
                 Reason.CLOSED, "the client failed unexpectedly and has been closed: connect anew (" + cause + ")");
         failure.initCause(cause);
@@ -69,7 +49,7 @@ final class Failures {
     }
 
     /** The cluster goes on without this client. */
-    static InvocationException notAdmitted() {
+    public static InvocationException notAdmitted() {
         return new InvocationException(
                 Reason.CLOSED,
                 "the cluster does not admit this client's key any more: it was removed, or has another key");
