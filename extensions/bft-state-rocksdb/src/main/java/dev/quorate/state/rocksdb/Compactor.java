@@ -19,7 +19,7 @@ import org.rocksdb.RocksDBException;
  * <p>A compaction that fills the disk would stop the replica. So none begins without room for its output.
  */
 final class Compactor implements Closeable {
-    /** A migration may pin a second copy of the map, and must still fit into three times its size. */
+    /** Leaves room for what is written during a compaction, within the documented bound of twice the live records. */
     private static final double MOST_PER_LIVE_BYTE = 1.5;
 
     /** Less garbage is not worth a compaction. */

@@ -5,6 +5,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -50,10 +51,15 @@ final class Database implements Closeable {
     }
 
     private void recover(Path directory) throws IOException, RocksDBException {
-        // Creating a database over one that has lost its CURRENT would delete the records.
-        options.setCreateIfMissing(
-                Directories.list(directory, Directories.TABLE).isEmpty()
-                        && Directories.list(directory, Directories.WAL).isEmpty());
+        Path current = directory.resolve("CURRENT");
+        boolean isNew = Directories.list(directory, Directories.TABLE).isEmpty()
+                && Directories.list(directory, Directories.WAL).isEmpty();
+        if (isNew) {
+            Files.deleteIfExists(current); // A creation that ended before its first WAL would count as corrupt.
+        } else if (!PrivateFiles.exists(current)) {
+            throw corruption(current + " is missing"); // Creating a database here would delete the records.
+        }
+        options.setCreateIfMissing(isNew);
         options.setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
         try {
             db = RocksDB.open(options, directory.toString());
@@ -76,23 +82,28 @@ final class Database implements Closeable {
         long synced = mark.read();
         long last = recovered.getLatestSequenceNumber();
         if (last < synced) {
-            String what = "change " + synced + " was synced, but the WAL is readable only up to change " + last;
-            throw new RocksDBException(what, new Status(Status.Code.Corruption, Status.SubCode.None, what));
+            throw corruption("change " + synced + " was synced, but the WAL is readable only up to change " + last);
         }
     }
 
-    /** Whether files are corrupt or missing, as opposed to a disk that is full or fails. */
+    private static RocksDBException corruption(String what) {
+        return new RocksDBException(what, new Status(Status.Code.Corruption, Status.SubCode.None, what));
+    }
+
+    /**
+     * Whether files are corrupt or missing, as opposed to a disk that is full or fails. Only codes decide, because the C library
+     * translates the texts. RocksDB gives ENOENT the subcode PathNotFound (IOError in env/io_posix.cc). That is the only subcode
+     * there for which the Java binding has no name (toJavaStatusSubCode in java/rocksjni/portal.h).
+     */
     static boolean isDamage(RocksDBException e) {
         Status status = e.getStatus();
         if (status == null) {
             return false;
         }
-        // The Java binding has no code for a missing file.
-        String text = String.valueOf(status.getState());
+
         return switch (status.getCode()) {
             case Corruption, NotFound -> true;
-            case IOError -> text.contains("No such file or directory");
-            case InvalidArgument -> text.contains("does not exist");
+            case IOError -> status.getSubCode() == Status.SubCode.Undefined;
             default -> false;
         };
     }

@@ -3,6 +3,7 @@ package dev.quorate.state.rocksdb;
 import static dev.quorate.store.testkit.Samples.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StateEngine.Change;
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /** Damage to a database that has a third of its records in each of two tables, and a third in its WAL. */
 class DamageTest {
@@ -222,5 +226,58 @@ class DamageTest {
                         .hasFieldOrPropertyWithValue("reason", Reason.DAMAGED));
         engine.setAside();
         assertThat(noticeAndSalvage()).isGreaterThanOrEqualTo(ALL - BATCH);
+    }
+
+    @Test
+    void theLanguageOfAnErrorDecidesNothing() throws Exception {
+        Files.delete(file("MANIFEST"));
+        Status missing = assertThrows(RocksDBException.class, () -> RocksDB.openReadOnly(current.toString()))
+                .getStatus();
+        Path notAFolder = file(".sst").resolve("No such file or directory");
+        RocksDBException other = assertThrows(RocksDBException.class, () -> RocksDB.open(notAFolder.toString()));
+
+        assertThat(Database.isDamage(new RocksDBException(
+                        new Status(missing.getCode(), missing.getSubCode(), "Datei nicht gefunden"))))
+                .isTrue();
+        assertThat(Database.isDamage(other)).isFalse();
+    }
+
+    @Test
+    void aCreationThatEndedBeforeItsFirstWalIsNoDamage() throws Exception {
+        Directories.delete(current);
+        open();
+        close();
+        Files.delete(file(".log"));
+
+        open();
+
+        assertThat(current.resolveSibling("old")).doesNotExist();
+    }
+
+    /** The power fails just after a second WAL has begun. The first one ends at a record's border, or within the next record. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1000})
+    void aWalThatLostItsUnsyncedEndTakesTheNextWalWithIt(int tornBytes) throws Exception {
+        open();
+        write(engine, ALL, ALL + BATCH, true);
+        Path afterLoss = Files.createDirectory(folder.resolve("after")).resolve("current");
+        Place.copy(current, afterLoss);
+        Path firstWal = file(".log");
+        int syncedBytes = (int) Files.size(firstWal);
+        write(engine, ALL + BATCH, ALL + 2 * BATCH, false);
+        Files.write(
+                afterLoss.resolve(firstWal.getFileName()),
+                Arrays.copyOf(Files.readAllBytes(firstWal), syncedBytes + tornBytes));
+        while (file(".log").equals(firstWal)) {
+            engine.write(List.of(Change.put(text("later"), Bytes.wrap(new byte[4 << 20]))), false);
+        }
+        Files.copy(file(".log"), afterLoss.resolve(file(".log").getFileName()));
+        current = afterLoss;
+
+        for (int start = 0; start < 2; start++) {
+            open();
+            assertThat(readable(ALL + 2 * BATCH)).isEqualTo(ALL + BATCH);
+            assertThat(engine.get(text("later")).isPresent()).isFalse();
+        }
     }
 }
