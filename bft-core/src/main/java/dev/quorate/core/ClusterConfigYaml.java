@@ -96,6 +96,9 @@ final class ClusterConfigYaml {
         Map<?, ?> root = map(document, "the document");
         versions = versions(root);
         requireKeys(root, "the document", topKeys());
+        if (root.get("format") == null) {
+            throw error("format is missing, so the file may have lost its end. Copy it again from another member");
+        }
         if (integer(root, "format", "the document") != FORMAT) {
             throw error("format has to be " + FORMAT);
         }
@@ -332,11 +335,13 @@ final class ClusterConfigYaml {
     }
 
     static String write(ClusterConfig config) {
+        // The text of a later epoch is what administrators sign, so all releases of a level must write it alike.
+        boolean isFormatLast = config.epoch().isFirst() || config.versions().has(Versions.Feature.REQUIRED_LAST_KEY);
+        String format = "format: " + FORMAT + "\n";
         StringBuilder out = new StringBuilder();
         out.append("# A Quorate cluster. The same file goes to every replica and every client; it holds no secrets.\n")
-                .append("format: ")
-                .append(FORMAT)
-                .append("\n\n# Random, and part of everything that is signed: what another cluster signed is worth")
+                .append(isFormatLast ? "" : format)
+                .append("\n# Random, and part of everything that is signed: what another cluster signed is worth")
                 .append(" nothing here.\nclusterId: \"")
                 .append(config.clusterId().toHex())
                 .append('"')
@@ -397,6 +402,10 @@ final class ClusterConfigYaml {
                     .append("; ")
                     .append(limit.meaning())
                     .append('\n');
+        }
+        if (isFormatLast) {
+            out.append("\n# Keep this key last: it shows that the file is complete.\n")
+                    .append(format);
         }
         return out.toString();
     }

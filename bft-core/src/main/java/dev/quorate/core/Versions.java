@@ -37,7 +37,11 @@ public record Versions(int level, int service) {
         /** Level 3: a call may have a {@linkplain CallKey key}, which makes it safe to repeat. */
         KEYED_CALLS(3),
         /** Level 4: a call that a decision refuses keeps its key's outcome, an outage does not age outcomes, and a client without rights has little room for them. */
-        LASTING_OUTCOMES(4);
+        LASTING_OUTCOMES(4),
+        /** Level 4: {@code maxCallNodeBytes} does not apply to a {@link MapService} that another service wraps. */
+        WRAPPED_MAP_BUDGET(4),
+        /** Level 4: the configuration's text ends with a required key in every epoch, so that a text that was cut short is refused. */
+        REQUIRED_LAST_KEY(4);
 
         private final int level;
 

@@ -253,4 +253,16 @@ class ClusterConfigYamlTest {
     private static ClusterConfig parse(String text) {
         return ClusterConfigYaml.parse(text, "cluster.yaml");
     }
+
+    @Test
+    void aFileThatHasLostItsEndIsRefused() {
+        ClusterConfig newest = CONFIG.withVersions(Versions.newest());
+        for (ClusterConfig config :
+                List.of(CONFIG, newest, ClusterChange.of(newest).fastReads(true).next())) {
+            String whole = config.toYaml().strip();
+            for (int end = whole.indexOf("\nclients:"); end > 0; end = whole.indexOf('\n', end + 1)) {
+                assertMessage(whole.substring(0, end), "lost its end");
+            }
+        }
+    }
 }

@@ -2,6 +2,7 @@ package dev.quorate.core.map;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import java.util.function.ObjLongConsumer;
 
 /**
  * What one call has read and rewritten of the map. The counts follow from the call and the tree alone, not from caches or from what
@@ -10,6 +11,7 @@ import dev.quorate.core.Limits;
  */
 final class Budget {
     private final Limits limits;
+    private final boolean boundsNodes;
     private final Thread caller = Thread.currentThread();
     private long reads;
     private long readBytes;
@@ -19,6 +21,12 @@ final class Budget {
     private String excess;
 
     Budget(Limits limits) {
+        this(limits, true);
+    }
+
+    /** @param countsNodes false if the tree may have another shape at another replica */
+    Budget(Limits limits, boolean countsNodes) {
+        this.boundsNodes = countsNodes && limits.get(Limit.MAX_CALL_NODE_BYTES) > 0;
         this.limits = limits;
     }
 
@@ -28,7 +36,7 @@ final class Budget {
 
     /** Whether it bounds the nodes that a call rewrites. Such a call must not spill, or it would count a node twice at some replicas. */
     boolean boundsNodes() {
-        return limits.get(Limit.MAX_CALL_NODE_BYTES) > 0;
+        return boundsNodes;
     }
 
     boolean isOfThisThread() {
@@ -45,8 +53,21 @@ final class Budget {
 
     /** Counts nodes that the call has copied for the first time. */
     void onCopied(long bytes) {
-        nodeBytes += bytes;
+        nodeBytes += boundsNodes ? bytes : 0;
         require(nodeBytes, Limit.MAX_CALL_NODE_BYTES, "rewrites more than ", " bytes of the map");
+    }
+
+    /** Reports each limit of which the call has used more than half, with the amount used. */
+    void forEachHalfSpent(ObjLongConsumer<Limit> report) {
+        ifHalfSpent(Limit.MAX_CALL_READS, reads, report);
+        ifHalfSpent(Limit.MAX_CALL_READ_BYTES, readBytes, report);
+        ifHalfSpent(Limit.MAX_CALL_NODE_BYTES, nodeBytes, report);
+    }
+
+    private void ifHalfSpent(Limit limit, long used, ObjLongConsumer<Limit> report) {
+        if (limits.get(limit) > 0 && used > limits.get(limit) / 2) {
+            report.accept(limit, used);
+        }
     }
 
     private void require(long used, Limit limit, String verb, String unit) {

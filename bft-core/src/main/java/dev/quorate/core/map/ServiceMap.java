@@ -5,6 +5,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapChanges.Change;
+import dev.quorate.core.NamedCall;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ProofQuery;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The present state of a {@link dev.quorate.core.MapService}: its tree, and its fields if it has any. For the service's thread. */
 public final class ServiceMap {
@@ -83,6 +85,7 @@ public final class ServiceMap {
     private final ProofPolicy proofPolicy;
     private final WatchPolicy watchPolicy;
     private final ChangeHistory history = new ChangeHistory();
+    private final BudgetWarnings warnings = new BudgetWarnings();
     private final FieldFreezer freezer;
     private final FieldRestorer restorer;
     private final BooleanSupplier isInUse;
@@ -101,6 +104,8 @@ public final class ServiceMap {
     private Pins.Pin migrating;
 
     private List<Change> lastWrites = List.of();
+
+    private boolean isUnwrapped;
 
     /** That of the last batch. */
     private SequenceNumber position = SequenceNumber.ZERO;
@@ -121,7 +126,7 @@ public final class ServiceMap {
     /** Runs an operation, and keeps its writes only if it returns a result that its client can get. */
     public byte[] transact(Operation operation, Body body) throws Exception {
         CallRules rules = operation.rules();
-        Budget budget = new Budget(rules.limits());
+        Budget budget = new Budget(rules.limits(), isUnwrapped || !rules.has(Versions.Feature.WRAPPED_MAP_BUDGET));
         Consumer<Tree> afterWrite = budget.boundsNodes() ? next -> {} : this::spillWithin;
         try (Pins.Pin pin = store.pin()) {
             Transaction transaction = Transaction.writing(tree, operation.sequenceNumber(), budget, afterWrite, pin);
@@ -138,6 +143,8 @@ public final class ServiceMap {
             return result;
         } catch (Transaction.LimitException e) {
             throw new OperationRefusedException(e.getMessage());
+        } finally {
+            warnings.onEnded(operation, budget);
         }
     }
 
@@ -319,8 +326,22 @@ public final class ServiceMap {
         return earlierCalls;
     }
 
+    /**
+     * Says that no other service wraps this map's. Only then do checkpoints keep the tree's shape, so that a budget may count its
+     * nodes. To be called before the first operation.
+     */
+    public void markUnwrapped() {
+        isUnwrapped = true;
+    }
+
+    /** Sets how the log names a call. To be called before the first operation. */
+    public void nameCallsWith(Function<Operation, NamedCall> names) {
+        warnings.nameCallsWith(names);
+    }
+
     /** From now on the map lives in this store. To be called before the replica starts. */
     public void attach(MapStore next) {
+        markUnwrapped();
         store = next;
         tree = tree.on(next::load);
     }
@@ -399,7 +420,7 @@ public final class ServiceMap {
         };
     }
 
-    /** Reads what {@link #freezeWhole} wrote. The tree gets another shape, which a service cannot see. */
+    /** Reads what {@link #freezeWhole} wrote. The tree gets another shape: see {@link #markUnwrapped}. */
     public void restoreWhole(SnapshotReader in) throws IOException {
         history.startOver(null);
         restorer.restore(in);

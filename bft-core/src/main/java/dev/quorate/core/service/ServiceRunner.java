@@ -101,6 +101,10 @@ public final class ServiceRunner {
         map = service instanceof MapService own ? Optional.of(own.serviceMap()) : Optional.empty();
         maps = new MapRunner(map);
         states = new ServiceStates(service, map, maps);
+        map.ifPresent(own -> {
+            own.markUnwrapped();
+            own.nameCallsWith(operation -> named(operation, false));
+        });
     }
 
     /** Takes the rules of a new epoch. On any thread: nobody waits for the results of the epoch before any more. */

@@ -4,12 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
@@ -33,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** At level 3, a call that fails in the same way everywhere changes nothing, and its client gets the reason. */
 class ContainedCallsTest {
@@ -252,5 +258,44 @@ class ContainedCallsTest {
                 runner.takeSnapshot(new Effect.TakeSnapshot(FIRST, Bookkeeping.of(Bytes.EMPTY)));
         snapshot.storeMap();
         return snapshot.write().image().root(FIRST);
+    }
+
+    /** A wrapper restores the map entry by entry, so a replica that has restarted has other nodes than its peers. */
+    @Test
+    void fromLevelFourOnTheNodesOfAWrappedMapAreNotCounted() throws Exception {
+        CallRules fourth = new CallRules(4, LIMITS);
+        Operation operation = new Operation(new ClientId(0), FIRST, Bytes.EMPTY);
+        Scripted wrapped = new Scripted();
+        fill(500, 1000);
+        wrapped.script = service.script;
+        wrapped.execute(operation.withRules(fourth));
+
+        assertThat(call(fourth, wrapped.script).outcome()).isEqualTo(Result.Outcome.REFUSED);
+        assertThatThrownBy(() -> wrapped.execute(operation.withRules(RULES)))
+                .isInstanceOf(OperationRefusedException.class);
+        assertThat(wrapped.execute(operation.withRules(fourth))).isEmpty();
+        wrapped.script = reading(101);
+        assertThatThrownBy(() -> wrapped.execute(operation.withRules(fourth)))
+                .isInstanceOf(OperationRefusedException.class);
+    }
+
+    @Test
+    void callsThatUseMoreThanHalfOfTheirBudgetAreLoggedEverMoreRarely() {
+        Logger logger = (Logger) LoggerFactory.getLogger("dev.quorate.core.map.BudgetWarnings");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            IntStream.of(50, 51, 101, 53).forEach(entries -> call(RULES, reading(entries)));
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("51 of maxCallReads=100", "client 0"),
+                        line -> assertThat(line).contains("101 of maxCallReads=100"));
     }
 }

@@ -156,7 +156,7 @@ class LevelsTest {
             ClusterConfig third = ClusterChange.of(first.withVersions(new Versions(3, 0)))
                     .removeClient(new ClientId(1))
                     .next();
-            for (ClusterConfig config : List.of(first, second, third)) {
+            for (ClusterConfig config : List.of(first, second, third, first.withVersions(new Versions(4, 0)))) {
                 String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
                 facts.add("configuration of " + protocol + " at level "
                         + config.versions().level() + ": fingerprint "

@@ -56,6 +56,9 @@ public final class LocalClient implements BftClient {
         private Host(ReplicatedService service, CallRules rules) {
             this.rules = rules;
             this.service = service;
+            if (service instanceof MapService own) {
+                own.serviceMap().markUnwrapped();
+            }
         }
     }
 
