@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param health its own judgement; {@link ClusterHealth} checks it against the other replicas'
  * @param workingPeers the other replicas that it hears, that vote, and that keep up with it, in the order of their ids
  * @param trouble what keeps it from serving until somebody acts
+ * @param javaVersion the feature release of the Java that it runs on, such as 17; 0 if it does not say
  */
 public record ReplicaStatus(
         ReplicaId replica,
@@ -50,7 +51,8 @@ public record ReplicaStatus(
         SupportedVersions supported,
         ReplicaHealth health,
         List<ReplicaId> workingPeers,
-        Optional<Trouble> trouble) {
+        Optional<Trouble> trouble,
+        int javaVersion) {
     public ReplicaStatus {
         if (pendingRequests < 0 || connectedClients < 0 || rejectedMessages < 0 || surplusMessages < 0) {
             throw new IllegalArgumentException("a negative count");
@@ -58,6 +60,54 @@ public record ReplicaStatus(
         connectedReplicas = List.copyOf(connectedReplicas);
         faulty = List.copyOf(faulty);
         workingPeers = List.copyOf(workingPeers);
+    }
+
+    /** The status of a replica that does not name its version of Java. */
+    public ReplicaStatus(
+            ReplicaId replica,
+            View view,
+            ReplicaId primary,
+            SequenceNumber ordered,
+            SequenceNumber executed,
+            SequenceNumber stable,
+            int pendingRequests,
+            List<ReplicaId> connectedReplicas,
+            int connectedClients,
+            long rejectedMessages,
+            long surplusMessages,
+            Optional<SequenceNumber> rejoining,
+            Optional<Durability> durability,
+            List<ReplicaId> faulty,
+            boolean fetchingState,
+            Optional<MapStatistics> map,
+            long epoch,
+            SupportedVersions supported,
+            ReplicaHealth health,
+            List<ReplicaId> workingPeers,
+            Optional<Trouble> trouble) {
+        this(
+                replica,
+                view,
+                primary,
+                ordered,
+                executed,
+                stable,
+                pendingRequests,
+                connectedReplicas,
+                connectedClients,
+                rejectedMessages,
+                surplusMessages,
+                rejoining,
+                durability,
+                faulty,
+                fetchingState,
+                map,
+                epoch,
+                supported,
+                health,
+                workingPeers,
+                trouble,
+                0);
     }
 
     /** The status of a replica that names no trouble. */

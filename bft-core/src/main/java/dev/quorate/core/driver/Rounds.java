@@ -1,10 +1,12 @@
 package dev.quorate.core.driver;
 
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
@@ -183,15 +185,26 @@ public final class Rounds {
                 driver.lifecycle().supportedVersions(),
                 driver.health().health(),
                 driver.health().workingPeers(epoch.membership().config()),
-                checks.trouble().or(driver.health()::hang).or(protocol::trouble));
+                checks.trouble().or(driver.health()::hang).or(protocol::trouble),
+                Runtime.version().feature());
     }
 
     /** The protocol has reported something. */
     void onNotice(Notice notice) {
         if (notice instanceof Notice.CheckpointsStall stall) {
             checks.onStall(stall);
+        } else if (notice instanceof Notice.RequestExecuted done) {
+            onOrdered(done.request(), done.sequenceNumber());
+        } else if (notice instanceof Notice.RequestSkipped skipped) {
+            onOrdered(skipped.request(), skipped.sequenceNumber());
         }
         host.report(notice);
+    }
+
+    private void onOrdered(RequestId request, SequenceNumber at) {
+        if (budget.isPresent()) {
+            driver.usig().spenders().count(request.client(), at, budget.get().burst());
+        }
     }
 
     // --- a round

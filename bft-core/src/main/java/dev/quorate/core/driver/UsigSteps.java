@@ -19,6 +19,7 @@ public final class UsigSteps {
     private final ReplicaLifecycle lifecycle;
     private final Host host;
     private final TaskQueue tasks = new TaskQueue();
+    private final Spenders spenders = new Spenders();
     private final AtomicLong busyNanos = new AtomicLong();
     private volatile Duration lastUiTime = Duration.ZERO;
     /** When the UI that is under way should be there, by what the USIG declares; empty if none is under way. */
@@ -81,8 +82,9 @@ public final class UsigSteps {
         if (budget.isSpent() && !hasWarnedOfBudget) {
             log.warn(
                     "{} has spent the budget of its USIG, so requests wait for the refill. Send fewer requests, or raise the budget with"
-                            + " 'protocol DIR minbft --usig-setting'",
-                    lifecycle.membership().self());
+                            + " 'protocol DIR minbft --usig-setting'{}",
+                    lifecycle.membership().self(),
+                    spenders.busiest().map(sentence -> ". " + sentence).orElse(""));
         }
         if (budget.isExhausted() && !hasWarnedOfReserve) {
             log.warn(
@@ -91,6 +93,10 @@ public final class UsigSteps {
         }
         hasWarnedOfBudget = budget.isSpent() || (hasWarnedOfBudget && budget.isLow());
         hasWarnedOfReserve = budget.isExhausted() || (hasWarnedOfReserve && budget.isLow());
+    }
+
+    Spenders spenders() {
+        return spenders;
     }
 
     /** How long the replica has waited for its USIG in all. */

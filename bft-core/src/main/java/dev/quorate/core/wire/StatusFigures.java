@@ -51,6 +51,7 @@ final class StatusFigures {
     private static final long TROUBLE_AT = 19;
     private static final long TROUBLE_CLIENT = 20;
     private static final long TROUBLE_IS_FAST_READ = 21;
+    private static final long JAVA_VERSION = 22;
 
     /** The first of 32 keys for the trouble's method or name, each with eight ASCII characters. Zeros fill the last. */
     private static final long TROUBLE_TEXT = 32;
@@ -95,6 +96,9 @@ final class StatusFigures {
             add(pairs, MAP_DAMAGED, map.isDamaged() ? 1 : 0);
         });
         status.trouble().ifPresent(trouble -> add(pairs, trouble));
+        if (status.javaVersion() > 0) {
+            add(pairs, JAVA_VERSION, status.javaVersion());
+        }
         return pairs;
     }
 
@@ -152,7 +156,8 @@ final class StatusFigures {
                 Arrays.stream(Trouble.Kind.values())
                         .filter(kind -> kind.code() == figures.values.getOrDefault(TROUBLE, 0L))
                         .findFirst()
-                        .map(figures::trouble));
+                        .map(figures::trouble),
+                small(figures.values.getOrDefault(JAVA_VERSION, 0L)));
     }
 
     private Trouble trouble(Trouble.Kind kind) {

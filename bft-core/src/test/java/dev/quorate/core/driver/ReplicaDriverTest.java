@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -85,6 +86,7 @@ class ReplicaDriverTest {
     /** What follows the jobs that were performed while the host was slow. */
     private final Deque<Runnable> afterJobs = new ArrayDeque<>();
 
+    private List<Network.KeyRefusal> refusals = List.of();
     private boolean isSlow;
     private boolean isBroken;
     private long clockMillis;
@@ -289,6 +291,13 @@ class ReplicaDriverTest {
 
     @Test
     void aSpentBudgetAndReserveAreLoggedOnceUntilTheBudgetIsAmpleAgain() {
+        counter.setBudget(new UsigBudget(32, 32, 1000));
+        for (int at = 1; at <= 128; at++) {
+            // Client 4 has more batches in all, but client 7 has the recent ones. Two requests in a batch count once.
+            RequestId request = new RequestId(new ClientId(at <= 96 ? 4 : 7), 1, at);
+            Effect executed = new Effect.Report(new Notice.RequestExecuted(request, new SequenceNumber(at)));
+            apply(executed, executed);
+        }
         Logger logger = (Logger) LoggerFactory.getLogger(UsigSteps.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
@@ -306,9 +315,39 @@ class ReplicaDriverTest {
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("has spent the budget of its USIG", "--usig-setting"),
+                        line -> assertThat(line)
+                                .contains(
+                                        "has spent the budget of its USIG",
+                                        "--usig-setting",
+                                        "client 7, with requests in 75 %"),
                         line -> assertThat(line).contains("has spent the reserve"),
                         line -> assertThat(line).contains("has spent the budget"));
+    }
+
+    @Test
+    void ticksGoOnWhileARoundWaitsForTheStore() {
+        isSlow = true;
+        apply(PERSIST, broadcast);
+
+        driver.tick();
+
+        assertThat(happened).containsExactly("WRITE_LOG", "INSPECT_USIG", "INSPECT_STORE");
+    }
+
+    @Test
+    void aReplicaThatIsCutOffBelievesOnlyEnoughRefusalsFromLaterEpochs() {
+        long later =
+                ClusterChange.of(keys.config()).fastReads(true).next().epoch().code();
+        refusals = List.of(new Network.KeyRefusal(later, true), new Network.KeyRefusal(Epoch.FIRST.code(), true));
+        clockMillis += 60_000;
+        driver.tick();
+        assertThat(driver.isRunning()).isTrue();
+
+        refusals = List.of(new Network.KeyRefusal(later, true), new Network.KeyRefusal(later, false));
+        driver.tick();
+
+        assertThat(driver.isRunning()).isFalse();
+        assertThat(happened).last().asString().contains("no longer knows its key");
     }
 
     private void endEpoch() {
@@ -414,6 +453,11 @@ class ReplicaDriverTest {
         @Override
         public void sendToClients(Verified<? extends Message> message) {
             happened.add("send to clients");
+        }
+
+        @Override
+        public List<KeyRefusal> askPeers() {
+            return refusals;
         }
 
         @Override

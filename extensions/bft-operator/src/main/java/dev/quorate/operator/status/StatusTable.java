@@ -1,5 +1,6 @@
 package dev.quorate.operator.status;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
@@ -12,6 +13,7 @@ import dev.quorate.operator.cli.DurabilityName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -73,8 +75,26 @@ final class StatusTable {
         answers.forEach((id, status) -> status.trouble()
                 .ifPresent(trouble ->
                         lines.add("replica " + number(config, id) + ": " + trouble + ". " + Trouble.ADVICE)));
+        mixedJava(config, answers).ifPresent(lines::add);
         lines.addAll(accusations(config, answers));
         return lines;
+    }
+
+    /** Java does not promise how many entries a stream reads, and a call's budget counts them. */
+    private static Optional<String> mixedJava(ClusterConfig config, Map<ReplicaId, ReplicaStatus> answers) {
+        Map<Integer, List<String>> replicas = new TreeMap<>();
+        answers.forEach((id, status) -> replicas.computeIfAbsent(status.javaVersion(), version -> new ArrayList<>())
+                .add(number(config, id)));
+        replicas.remove(0);
+        if (replicas.size() < 2 || !CallRules.of(config).hasBudget()) {
+            return Optional.empty();
+        }
+        String versions = replicas.entrySet().stream()
+                .map(each -> "Java " + each.getKey() + " at " + String.join(",", each.getValue()))
+                .collect(Collectors.joining("; "));
+        return Optional.of("the replicas run on different versions of Java (" + versions
+                + "), so a call may exceed its budget at only some of them. Search their logs for 'half of its budget'. "
+                + Trouble.ADVICE);
     }
 
     /** Who is faulty, as others say. More than {@code f} of them cannot all lie. */

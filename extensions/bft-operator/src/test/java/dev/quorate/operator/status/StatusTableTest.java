@@ -6,9 +6,12 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SupportedVersions;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
@@ -41,6 +44,10 @@ class StatusTableTest {
     }
 
     private static ReplicaStatus accusing(int replica, int... accused) {
+        return onJava(0, replica, accused);
+    }
+
+    private static ReplicaStatus onJava(int version, int replica, int... accused) {
         List<ReplicaId> faulty = new ArrayList<>();
         for (int id : accused) {
             faulty.add(new ReplicaId(id));
@@ -59,7 +66,15 @@ class StatusTableTest {
                 0,
                 Optional.empty(),
                 Optional.empty(),
-                faulty);
+                faulty,
+                false,
+                Optional.empty(),
+                0,
+                SupportedVersions.FIRST,
+                ReplicaHealth.READY,
+                List.of(),
+                Optional.empty(),
+                version);
     }
 
     @Test
@@ -72,5 +87,21 @@ class StatusTableTest {
                 .endsWith(
                         "replica 2 calls replica 1 faulty, but too few replicas confirm that",
                         "replica 2 is faulty: it contradicted itself or a quorum, according to replica 0, replica 1");
+    }
+
+    @Test
+    void differentVersionsOfJavaAreNamedIfCallsHaveABudget() throws InvalidKeyException {
+        ClusterConfig withBudget = cluster().withVersions(Versions.newest());
+        Map<ReplicaId, ReplicaStatus> answers = new TreeMap<>();
+        answers.put(new ReplicaId(0), onJava(17, 0));
+        answers.put(new ReplicaId(1), onJava(17, 1));
+        answers.put(new ReplicaId(2), onJava(0, 2));
+        assertThat(StatusTable.lines(withBudget, answers)).noneMatch(line -> line.contains("Java"));
+
+        answers.put(new ReplicaId(3), onJava(25, 3));
+
+        assertThat(StatusTable.lines(withBudget, answers))
+                .anyMatch(line -> line.contains("(Java 17 at 0,1; Java 25 at 3)"));
+        assertThat(StatusTable.lines(cluster(), answers)).noneMatch(line -> line.contains("Java"));
     }
 }
