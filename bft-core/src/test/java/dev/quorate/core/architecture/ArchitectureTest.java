@@ -198,6 +198,8 @@ class ArchitectureTest {
             Map.entry("Restore -> backup.Trust", "which it verifies"),
             Map.entry("Restore -> backup.Seeding", "and fills stores"),
             Map.entry("Recovery -> backup.BackupSet", "a recovery merges backups, too"),
+            Map.entry("Recovery -> backup.Machine", "on real disks, or on those of the simulator"),
+            Map.entry("Restore -> backup.Machine", "a store is seeded on a real disk"),
             Map.entry("Recovery -> backup.Trust", "and verifies them"),
             Map.entry("Recovery -> backup.Reexecution", "it executes their log"),
             Map.entry("Recovery -> runtime.DecisionCell", "and leaves the decision in a store"),

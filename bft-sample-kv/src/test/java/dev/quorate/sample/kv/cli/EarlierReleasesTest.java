@@ -33,6 +33,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -297,6 +298,19 @@ class EarlierReleasesTest {
     private void restart(KvFolder folder) throws IOException {
         stop();
         start(folder);
+    }
+
+    /** The decision refuses a call, names one that does not exist, and drops the last batch, which has a key. */
+    @Test
+    void aDecisionOfVersion1IsCarriedOut() throws Exception {
+        String folder = unpack("dcca7163-pbft").path().toString();
+        String backup = directory.resolve("stores.backup").toString();
+        assertThat(Cli.run("backup", folder, backup, "--stores").exitCode()).isZero();
+
+        Cli.Ended recovered = Cli.run("recover", folder, backup, "src/test/resources/clusters/dcca7163-pbft.decision");
+
+        assertThat(recovered.exitCode()).as("%s", recovered).isZero();
+        assertThat(recovered.toString()).contains("The decision is carried out");
     }
 
     private static void requireAllThatWasWritten(KvClient kv) throws Exception {
