@@ -44,7 +44,8 @@ public interface BftClient extends AutoCloseable {
      * without ordering it, and it is ordered like {@link #invoke} only if they do not agree (something was written
      * meanwhile, or a replica is faulty). Linearizable either way. Without {@code fastReads}, the same as {@link #invoke}.
      *
-     * <p>Not ordered after this client's own operations that have not completed.
+     * <p>Not ordered after this client's own operations that have not completed. If the replicas have forgotten the session or the
+     * result, the client repeats the operation, so it must not change anything.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long
@@ -170,7 +171,10 @@ public interface BftClient extends AutoCloseable {
         throw new UnsupportedOperationException("this runtime cannot change the configuration");
     }
 
-    /** Ends the session; pending operations complete with {@link InvocationException.Reason#CLOSED}. */
+    /**
+     * Ends the session; pending operations complete with {@link InvocationException.Reason#CLOSED}. From level 4 on, a client that has had
+     * anything ordered frees its session with one more request, and waits up to a second for the answer.
+     */
     @Override
     void close();
 

@@ -83,6 +83,11 @@ public record CallKey(String text) {
         return send(client, KeyedFormat.question(digest())).thenApply(KeyedFormat::answer);
     }
 
+    /** Whether an operation is a call with a key, or asks for the outcome of one. */
+    public static boolean isKeyed(Bytes operation) {
+        return KeyedFormat.request(operation).isPresent();
+    }
+
     /** Whether a call was refused because its key had been used for another call. */
     public static boolean isConflict(InvocationException failure) {
         return KeyedCalls.CONFLICT.equals(failure.getMessage());

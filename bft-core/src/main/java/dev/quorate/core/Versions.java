@@ -36,6 +36,8 @@ public record Versions(int level, int service) {
         REVOKED_CLIENTS(3),
         /** Level 3: a call may have a {@linkplain CallKey key}, which makes it safe to repeat. */
         KEYED_CALLS(3),
+        /** Level 4: a client that closes frees its session. */
+        CLOSED_SESSIONS(4),
         /** Level 4: a call that a decision refuses keeps its key's outcome, an outage does not age outcomes, and a client without rights has little room for them. */
         LASTING_OUTCOMES(4),
         /** Level 4: {@code maxCallNodeBytes} does not apply to a {@link MapService} that another service wraps. */

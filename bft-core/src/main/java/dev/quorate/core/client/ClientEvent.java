@@ -23,8 +23,13 @@ public sealed interface ClientEvent {
      * Somebody wants an operation executed.
      *
      * @param ticket names the invocation in {@link ClientEffect.Complete} and {@link ClientEffect.Fail}; unique
+     * @param onlyReads whether it is harmless to execute twice
      */
-    record Invoke(long ticket, Bytes operation, Request.Kind kind) implements ClientEvent {
+    record Invoke(long ticket, Bytes operation, Request.Kind kind, boolean onlyReads) implements ClientEvent {
+        public Invoke(long ticket, Bytes operation, Request.Kind kind) {
+            this(ticket, operation, kind, false);
+        }
+
         /** An operation of the service. */
         public Invoke(long ticket, Bytes operation) {
             this(ticket, operation, Request.Kind.OPERATION);
@@ -40,6 +45,9 @@ public sealed interface ClientEvent {
 
     /** The caller has cancelled an {@link Invoke} or a {@link Read}. If it still waits in the client, it ends without any effect. */
     record Cancel(long ticket) implements ClientEvent {}
+
+    /** The client closes, and frees its session if it can. This ends like an {@link Invoke}, within a second. */
+    record Close(long ticket) implements ClientEvent {}
 
     /** The caller wants a read-only operation answered; otherwise like {@link Invoke}. */
     record Read(long ticket, Bytes operation) implements ClientEvent {}

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.ReadReply;
@@ -37,7 +38,7 @@ import java.util.TreeSet;
  * every later read reaches a replica that has executed it.)
  *
  * <p>Before its first request it asks the replicas which session id it may use: see {@link RequestId}. If its session
- * is evicted, it asks again, and goes on with a new one.
+ * is evicted, it asks again, and goes on with a new one, in which it {@linkplain Repetitions repeats what is safe to repeat}.
  *
  * <p>While its calls are slow, it {@linkplain Complaints complains}. It never waits for one replica much longer than for the others:
  * see {@link CallTimes#hedge}.
@@ -52,8 +53,13 @@ public final class ClientProtocol {
     /** Placeholder for the invocation and the ticket of a request that the client makes for itself. */
     private static final long NO_INVOCATION = 0;
 
+    /** An id that has not been used for so long is confirmed first: sessions with higher ids may have come and gone meanwhile. */
+    private static final long FRESH_ID_NANOS = Duration.ofMillis(50).toNanos();
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
     /** An invocation that has become a request. */
-    private record Started(long invocation, long ticket, Request request) {}
+    private record Started(long invocation, ClientEvent.Invoke invoke, Request request) {}
 
     private final ClientId self;
     private final ClientParts parts;
@@ -99,6 +105,9 @@ public final class ClientProtocol {
     private boolean asked;
     /** Whether they have answered, and the session was not evicted since. */
     private boolean open;
+
+    private long openedAt;
+    private boolean isClosing;
 
     private long lastInvocation;
     private long lastNumber;
@@ -188,6 +197,8 @@ public final class ClientProtocol {
             read(read, effects);
         } else if (event instanceof ClientEvent.Cancel cancel) {
             cancel(cancel.ticket(), effects);
+        } else if (event instanceof ClientEvent.Close close) {
+            close(close.ticket(), effects);
         } else if (event instanceof ClientEvent.Prove prove) {
             prove(prove, effects);
         } else if (event instanceof ClientEvent.ProofReplyReceived received) {
@@ -253,10 +264,24 @@ public final class ClientProtocol {
         });
     }
 
+    /** Orders the session's last request, unless the replicas do not have the session or cannot answer. Invocations that wait are not sent. */
+    private void close(long ticket, List<ClientEffect> effects) {
+        isClosing = true;
+        if (open
+                && lastNumber > 0
+                && config.versions().has(Versions.Feature.CLOSED_SESSIONS)
+                && n - disconnected.size() >= config.protocol().quorum(n)) {
+            start(++lastInvocation, new ClientEvent.Invoke(ticket, Bytes.EMPTY, Request.Kind.CLOSE));
+            effects.add(new ClientEffect.StartTimer(deadline(lastInvocation), CLOSE_TIMEOUT));
+        } else {
+            effects.add(new ClientEffect.Fail(ticket, InvocationException.Reason.CLOSED));
+        }
+    }
+
     /** Orders a request for a checkpoint, after the earlier invocations. {@link PendingProofs} does the rest. */
     private void prove(ClientEvent.Prove prove, List<ClientEffect> effects) {
         if (proofs.mayAdd() && waiting.size() < mayWait()) {
-            invoke(new ClientEvent.Invoke(prove.ticket(), Bytes.EMPTY, Request.Kind.CHECKPOINT), effects);
+            invoke(new ClientEvent.Invoke(prove.ticket(), Bytes.EMPTY, Request.Kind.CHECKPOINT, true), effects);
             proofs.add(lastInvocation, prove);
         } else {
             effects.add(new ClientEffect.Fail(prove.ticket(), InvocationException.Reason.OVERLOADED));
@@ -269,7 +294,10 @@ public final class ClientProtocol {
             effects.add(new ClientEffect.Fail(invoke.ticket(), InvocationException.Reason.OVERLOADED));
             return false;
         }
-        waiting.add(invocation, invoke, times.now());
+        waiting.add(invocation, invoke, times.now(), false);
+        if (open && lastNumber == 0 && times.now() - openedAt > FRESH_ID_NANOS) {
+            ask(effects);
+        }
         startWaiting(effects);
         return true;
     }
@@ -278,7 +306,7 @@ public final class ClientProtocol {
     private void startWaiting(List<ClientEffect> effects) {
         // Avoids TCP's silly window syndrome: if each result started one request, each would need a signature of its
         // own.
-        if (!open || room() < Math.min(waiting.size(), maxOutstanding / GROUPS_IN_A_WINDOW)) {
+        if (!open || isClosing || room() < Math.min(waiting.size(), maxOutstanding / GROUPS_IN_A_WINDOW)) {
             return;
         }
         while (!waiting.isEmpty() && room() > 0 && outstanding.hasRoom()) {
@@ -298,7 +326,8 @@ public final class ClientProtocol {
     }
 
     private void read(ClientEvent.Read read, List<ClientEffect> effects) {
-        ClientEvent.Invoke invoke = new ClientEvent.Invoke(read.ticket(), read.operation());
+        ClientEvent.Invoke invoke =
+                new ClientEvent.Invoke(read.ticket(), read.operation(), Request.Kind.OPERATION, true);
         if (!fastReads || !reads.admitsNext()) {
             invoke(invoke, effects);
             return;
@@ -354,10 +383,12 @@ public final class ClientProtocol {
     /** Asks all replicas which id the session may use. */
     private void ask(List<ClientEffect> effects) {
         asked = true;
+        open = false;
         Verified<Request> question =
                 sealer.seal(new Request(new RequestId(self, session, RequestId.QUESTION), Bytes.EMPTY));
         effects.add(new ClientEffect.SendToAll(question));
-        outstanding.add(new Outstanding(NO_INVOCATION, NO_INVOCATION, question), effects);
+        outstanding.add(
+                new Outstanding(NO_INVOCATION, new ClientEvent.Invoke(NO_INVOCATION, Bytes.EMPTY), question), effects);
     }
 
     private void start(long invocation, ClientEvent.Invoke invoke) {
@@ -365,7 +396,7 @@ public final class ClientProtocol {
         numberOf.put(invocation, lastNumber);
         outstanding.reserve(invoke.operation().length());
         RequestId id = new RequestId(self, session, lastNumber);
-        started.add(new Started(invocation, invoke.ticket(), new Request(id, invoke.operation(), invoke.kind())));
+        started.add(new Started(invocation, invoke, new Request(id, invoke.operation(), invoke.kind())));
     }
 
     private void sendStarted(List<ClientEffect> effects) {
@@ -383,7 +414,7 @@ public final class ClientProtocol {
                 disconnected.contains(view.primary(n))
                         ? new ClientEffect.SendToAll(request)
                         : new ClientEffect.Send(view.primary(n), request));
-        outstanding.add(new Outstanding(invocation.invocation(), invocation.ticket(), request), effects);
+        outstanding.add(new Outstanding(invocation.invocation(), invocation.invoke(), request), effects);
         complaints.watch(effects);
     }
 
@@ -408,7 +439,7 @@ public final class ClientProtocol {
             effects.add(new ClientEffect.Fail(neverSent.ticket(), reason));
         } else if (number != null) {
             // The caller is told; the request itself is still sent, since the session's later ones wait for it.
-            long ticket = outstanding.get(number).ticket;
+            long ticket = outstanding.get(number).invoke.ticket();
             effects.add(new ClientEffect.Fail(ticket, reason));
         }
     }
@@ -489,19 +520,23 @@ public final class ClientProtocol {
 
     private void complete(long number, Outstanding request, Result result, List<ClientEffect> effects) {
         outstanding.remove(request, effects);
-        if (numberOf.remove(request.invocation) != null && !proofs.onResult(request, result, effects)) {
+        boolean isAwaited = numberOf.remove(request.invocation) != null;
+        if (isAwaited && Repetitions.isForgotten(result) && Repetitions.isSafe(request.invoke, config)) {
+            waiting.add(request.invocation, request.invoke, times.now(), true); // It keeps its turn and its deadline.
+        } else if (isAwaited && !proofs.onResult(request, result, effects)) {
             effects.add(new ClientEffect.StopTimer(deadline(request.invocation)));
-            effects.add(new ClientEffect.Complete(request.ticket, result));
+            effects.add(new ClientEffect.Complete(request.invoke.ticket(), result));
         }
         if (number == RequestId.QUESTION) {
             session = ByteBuffer.wrap(result.value().unsafeArray()).getLong();
             lastNumber = 0;
             accepted.clear();
             open = true;
+            openedAt = times.now();
         } else if (result.outcome() == Result.Outcome.SESSION_EVICTED) {
             open = false;
         }
-        if (!open && outstanding.isEmpty()) {
+        if (!open && !isClosing && outstanding.isEmpty()) {
             // Never reuse the id: lagging replicas might accept it, and answer with the old session's results.
             session += RequestId.SESSION_STEP;
             ask(effects);

@@ -21,7 +21,7 @@ final class Outstanding {
     }
 
     final long invocation;
-    final long ticket;
+    final ClientEvent.Invoke invoke;
     Verified<Request> request;
     /** At most one of each replica: bounded by n. */
     final Map<ReplicaId, Answer> replies = new TreeMap<>();
@@ -36,9 +36,9 @@ final class Outstanding {
     State state = State.IN_FLIGHT;
     boolean wasResent;
 
-    Outstanding(long invocation, long ticket, Verified<Request> request) {
+    Outstanding(long invocation, ClientEvent.Invoke invoke, Verified<Request> request) {
         this.invocation = invocation;
-        this.ticket = ticket;
+        this.invoke = invoke;
         this.request = request;
     }
 

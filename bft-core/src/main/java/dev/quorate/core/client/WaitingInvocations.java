@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * timeout are refused in favour of those that have not.
  */
 final class WaitingInvocations {
-    private record Waiting(ClientEvent.Invoke invoke, long since) {}
+    private record Waiting(ClientEvent.Invoke invoke, long since, boolean wasSent) {}
 
     /** The queue's size at one time. */
     private record Backlog(int size, long at) {}
@@ -44,12 +44,13 @@ final class WaitingInvocations {
         return byInvocation.isEmpty();
     }
 
-    void add(long invocation, ClientEvent.Invoke invoke, long now) {
+    /** @param wasSent whether it is a repetition, which must not be refused as if it had never been sent */
+    void add(long invocation, ClientEvent.Invoke invoke, long now, boolean wasSent) {
         if (isEmpty()) {
             isOverloaded = false;
             backlog = null;
         }
-        byInvocation.put(invocation, new Waiting(invoke, now));
+        byInvocation.put(invocation, new Waiting(invoke, now, wasSent));
         invocationByTicket.put(invoke.ticket(), invocation);
     }
 
@@ -73,6 +74,7 @@ final class WaitingInvocations {
             backlog = new Backlog(size(), now);
         }
         return isOverloaded
+                && !byInvocation.firstEntry().getValue().wasSent()
                 && waited > shortWait
                 && now - byInvocation.lastEntry().getValue().since() <= shortWait;
     }

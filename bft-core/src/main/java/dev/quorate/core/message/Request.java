@@ -13,7 +13,9 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
         /** The replicas themselves: the operation is a {@link dev.quorate.core.SignedChange}. */
         CHANGE(1),
         /** The replicas themselves: they name a checkpoint that covers all earlier operations, and get there. For a backup, they also hold it. */
-        CHECKPOINT(2);
+        CHECKPOINT(2),
+        /** The replicas themselves, from level 4 on: this is the last request of its session, whose place becomes free. */
+        CLOSE(3);
 
         private final int code;
 
@@ -46,6 +48,11 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
 
     public boolean isForService() {
         return kind == Kind.OPERATION;
+    }
+
+    /** Whether the primary may have to reach a checkpoint for this request. */
+    public boolean needsCheckpoint() {
+        return kind == Kind.CHANGE || kind == Kind.CHECKPOINT;
     }
 
     @Override

@@ -272,6 +272,7 @@ public final class MessageValidator {
         signatures.requireKnownSender(envelope);
         requireSize(envelope);
         Message message = MessageCodec.decodePayload(envelope, bounds);
+        requireLevel(message);
         requireContentSize(message);
         Optional<RejectionReason> violation = rules.violation(message);
         if (violation.isPresent()) {
@@ -413,6 +414,15 @@ public final class MessageValidator {
             throw new RejectedException(
                     RejectionReason.OVERSIZE,
                     envelope.type() + " of " + envelope.payload().length() + " bytes");
+        }
+    }
+
+    /** A replica of an earlier release cannot decode what a later level adds, so no replica may accept that before. */
+    private void requireLevel(Message message) throws RejectedException {
+        if (message instanceof Request request
+                && request.kind() == Request.Kind.CLOSE
+                && !config.versions().has(Versions.Feature.CLOSED_SESSIONS)) {
+            throw new RejectedException(RejectionReason.MALFORMED, "a request to close a session below level 4");
         }
     }
 

@@ -108,6 +108,10 @@ final class ClientSteps {
         return new ClientSteps(4, false, new ClientParts());
     }
 
+    static ClientSteps atLevel(int level) {
+        return new ClientSteps(4, false, new ClientParts(), MAX_OUTSTANDING, level).opened();
+    }
+
     static ClientSteps ofSevenReplicas() {
         return new ClientSteps(7, false, new ClientParts()).opened();
     }

@@ -314,13 +314,27 @@ class PendingProofsTest {
 
     @Test
     void failsAsItsRequestDoes() {
-        Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
+        Result refused = Result.refusedByDecision(100);
         client.on(new ClientEvent.Prove(5, QUERY, Optional.empty())).whatever();
 
-        assertThat(client.repliesTo(0, 0, ID, evicted)
-                        .repliesTo(1, 0, ID, evicted)
+        assertThat(client.repliesTo(0, 0, ID, refused)
+                        .repliesTo(1, 0, ID, refused)
                         .take())
-                .contains(new ClientEffect.Complete(5, evicted));
+                .contains(new ClientEffect.Complete(5, refused));
+    }
+
+    @Test
+    void isOrderedAgainIfItsResultIsForgotten() {
+        Result forgotten = Result.error(Result.Outcome.NUMBER_TOO_OLD);
+        client.on(new ClientEvent.Prove(5, QUERY, Optional.empty())).whatever();
+
+        assertThat(ClientSteps.messagesIn(
+                        client.repliesTo(0, 0, ID, forgotten)
+                                .repliesTo(1, 0, ID, forgotten)
+                                .take(),
+                        Request.class))
+                .containsExactly(
+                        new Request(new RequestId(ID.client(), ID.session(), 2), Bytes.EMPTY, Request.Kind.CHECKPOINT));
     }
 
     @Test

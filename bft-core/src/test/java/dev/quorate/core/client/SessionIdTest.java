@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which id a client's session has. */
@@ -117,5 +119,68 @@ class SessionIdTest {
         client.replies(1, 5, 1, "A").replies(2, 5, 1, "A");
 
         assertThat(client.client().view()).isEqualTo(new View(5));
+    }
+
+    @Test
+    void aReadOfAnEvictedSessionIsRepeatedBeforeLaterCalls() {
+        ClientSteps client = ClientSteps.ofFourReplicas();
+        RequestId first = new RequestId(SELF, SESSION, 1);
+        Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
+        client.reads(1, "get").whatever();
+        client.repliesTo(0, 0, first, evicted).repliesTo(1, 0, first, evicted);
+        client.usesSession(HIGHER).sendsToAll(QUESTION, "").nothingElse();
+        client.invokes(2, "put").whatever();
+
+        client.mayUse(0, HIGHER)
+                .mayUse(1, HIGHER)
+                .sends(0, 1, "get")
+                .sends(0, 2, "put")
+                .nothingElse();
+        client.timerFires(-1).fails(1, InvocationException.Reason.TIMEOUT).nothingElse();
+    }
+
+    @Test
+    void anIdThatWasNeverUsedIsConfirmedBeforeTheFirstRequest() {
+        ClientSteps client = ClientSteps.ofFourReplicas().waits(60_000);
+
+        client.invokes(1, "a").sendsToAll(QUESTION, "").startsTimer(-1, 10_000).nothingElse();
+        client.mayUse(0, HIGHER)
+                .mayUse(1, HIGHER)
+                .usesSession(HIGHER)
+                .sends(0, 1, "a")
+                .nothingElse();
+    }
+
+    @Test
+    void aClosingClientSendsItsLastRequestAndNothingThatWaits() {
+        ClientSteps client = ClientSteps.atLevel(4);
+        client.invokesAll(1, "a", "b", "c").whatever();
+
+        assertThat(ClientSteps.messagesIn(
+                        client.on(new ClientEvent.Close(4))
+                                .startsTimer(-4, 1000)
+                                .take(),
+                        Request.class))
+                .containsExactly(new Request(new RequestId(SELF, SESSION, 3), Bytes.EMPTY, Request.Kind.CLOSE));
+        client.replies(0, 1, "A").replies(1, 1, "A").whatever();
+        client.replies(0, 2, "B")
+                .replies(1, 2, "B")
+                .stopsTimer(-2)
+                .completes(2, "B")
+                .nothingElse();
+    }
+
+    @Test
+    void aClientClosesAtOnceIfItCannotFreeAnything() {
+        ClientSteps unused = ClientSteps.atLevel(4);
+        ClientSteps earlier = ClientSteps.atLevel(3).invokes(1, "a").whatever();
+        ClientSteps cutOff =
+                ClientSteps.atLevel(4).invokes(1, "a").whatever().loses(1).loses(2);
+
+        for (ClientSteps client : List.of(unused, earlier, cutOff)) {
+            client.on(new ClientEvent.Close(2))
+                    .fails(2, InvocationException.Reason.CLOSED)
+                    .nothingElse();
+        }
     }
 }

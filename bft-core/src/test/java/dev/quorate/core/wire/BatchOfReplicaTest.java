@@ -9,6 +9,7 @@ import static dev.quorate.core.wire.WireFixture.request;
 import static dev.quorate.core.wire.WireFixture.seal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
@@ -23,6 +24,8 @@ import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
@@ -159,6 +162,18 @@ class BatchOfReplicaTest {
 
         assertThat(WireFixture.rejected(validate(WireFixture.minPrepare(batch))))
                 .isEqualTo(RejectionReason.FORGED_REQUEST);
+    }
+
+    @Test
+    void aSessionCanBeClosedFromLevel4On() {
+        Request close = new Request(new RequestId(new ClientId(1), 7, 2), Bytes.EMPTY, Request.Kind.CLOSE);
+        MessageValidator atLevel3 = WireFixture.validator(CONFIG.withVersions(new Versions(3, 0)));
+        MessageValidator atLevel4 = WireFixture.validator(CONFIG.withVersions(new Versions(4, 0)));
+
+        assertThat(WireFixture.rejected(atLevel3.validate(seal(close).frame(), fromReplica(0))))
+                .isEqualTo(RejectionReason.MALFORMED);
+        assertThat(WireFixture.accepted(atLevel4.validate(seal(close).frame(), fromReplica(0))))
+                .isEqualTo(close);
     }
 
     @Test

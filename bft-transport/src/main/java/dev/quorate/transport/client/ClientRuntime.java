@@ -35,7 +35,7 @@ import dev.quorate.transport.channel.Rejections;
 import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.channel.TransportLimits;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -320,10 +320,15 @@ public final class ClientRuntime implements BftClient {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        Future<?> done = loop.submit(driver::close);
-        if (!loop.inEventLoop()) {
+        Promise<Void> done = loop.newPromise();
+        loop.execute(() -> {
+            CompletableFuture<Void> unused = driver.close().thenRun(() -> done.setSuccess(null));
+        });
+        if (threads.inEventLoop()) {
+            Promise<Void> unused = done.addListener(ended -> threads.release());
+        } else {
             done.awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
+            threads.release();
         }
-        threads.release();
     }
 }

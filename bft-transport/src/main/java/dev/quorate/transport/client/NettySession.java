@@ -79,6 +79,7 @@ final class NettySession {
     /** Shared by all refusals: a stack trace for each would cost more than the requests that succeed. */
     private final InvocationException overloaded = Failures.of(Reason.OVERLOADED);
 
+    private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private Future<?> waking;
     private volatile Dialers dialers = Dialers.NONE;
     /** The configuration in force, as far as this client knows. */
@@ -238,19 +239,37 @@ final class NettySession {
         return faulty.lately(cluster);
     }
 
-    /** Whatever has not completed completes with {@link Reason#CLOSED}. */
-    void close() {
+    /**
+     * Whatever has not completed completes with {@link Reason#CLOSED}. The channels stay open for a moment, to free the session.
+     *
+     * @return completes when they are closed, too
+     */
+    CompletableFuture<Void> close() {
         if (closed.isEmpty()) {
-            close(Failures.of(Reason.CLOSED));
+            failAll(Failures.of(Reason.CLOSED));
+            CompletableFuture<byte[]> freed = new CompletableFuture<>();
+            CompletableFuture<byte[]> unused = freed.whenComplete((result, failure) -> disconnect());
+            invocations.put(++lastTicket, freed);
+            handle(new ClientEvent.Close(lastTicket));
         }
+        return disconnected;
     }
 
     private void close(InvocationException why) {
-        closed = Optional.of(why);
+        disconnect();
+        failAll(why);
+    }
+
+    private void disconnect() {
         dialers.close();
         driver.close();
         cancel(waking);
-        connections.values().forEach(Connection::close);
+        List.copyOf(connections.values()).forEach(Connection::close);
+        disconnected.complete(null);
+    }
+
+    private void failAll(InvocationException why) {
+        closed = Optional.of(why);
         inspections.close();
         // A copy: completing may have the application call this client again.
         Map<Long, CompletableFuture<byte[]>> open = new TreeMap<>(invocations);
@@ -267,7 +286,7 @@ final class NettySession {
      * @param epoch for which it was made: in another one, the replica may have another id
      */
     Optional<Receiver> opened(Connection connection, Epoch epoch) {
-        if (closed.isPresent()
+        if (disconnected.isDone()
                 || !epoch.equals(cluster.epoch())
                 || !(connection.peer() instanceof Peer.OfReplica replica)) {
             return Optional.empty();
@@ -408,7 +427,7 @@ final class NettySession {
 
         @Override
         public void connect() {
-            if (closed.isEmpty()) {
+            if (!disconnected.isDone()) {
                 dialers = sides.dialers(entering, dialers);
             }
         }

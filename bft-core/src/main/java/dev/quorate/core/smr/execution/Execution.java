@@ -230,7 +230,7 @@ public final class Execution {
                     }
                     fresh.add(request);
                     pool.settle(id, sessions.scheduled(id));
-                    if (id.number() == 1) {
+                    if (id.number() == 1 || request.kind() == Request.Kind.CLOSE) {
                         pool.dropEvicted(id.client(), sessions);
                     }
                 }
@@ -254,9 +254,12 @@ public final class Execution {
 
     /** Executes a request that is for the replica itself. */
     private Result answer(Request request, SequenceNumber at) {
-        return request.kind() == Request.Kind.CHANGE
-                ? epochEnd.execute(request.operation(), protocolState.earliestEnd(at))
-                : checkpointRequests.execute(request, at);
+        return switch (request.kind()) {
+            case CHANGE -> epochEnd.execute(request.operation(), protocolState.earliestEnd(at));
+            case CHECKPOINT -> checkpointRequests.execute(request, at);
+            case CLOSE -> sessions.close(request.id(), at);
+            case OPERATION -> throw new IllegalArgumentException(request.id() + " is for the service");
+        };
     }
 
     private void execute(ReplicaMessage ordered, SequenceNumber at) {

@@ -8,7 +8,7 @@ final class Session {
     private long scheduled;
     /** The last number that the service has executed. */
     private long completed;
-    /** The last batch that used this session. Decides which session is evicted. */
+    /** The last batch that used this session. Decides which session is evicted. Zero once it is closed. */
     private SequenceNumber lastUsed;
 
     Session() {}
@@ -35,6 +35,14 @@ final class Session {
     void schedule(SequenceNumber at) {
         scheduled++;
         lastUsed = at;
+    }
+
+    void close() {
+        lastUsed = SequenceNumber.ZERO;
+    }
+
+    boolean isClosed() {
+        return SequenceNumber.ZERO.equals(lastUsed);
     }
 
     void complete(long number) {

@@ -23,12 +23,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The progress of each session: replicated state, the same at every correct replica after the same batches. It makes
  * every request execute exactly once and in the order of its session.
  *
- * <p>Bounds: {@code S_c} sessions for each client, and no client evicts another's; for the results, see
+ * <p>Bounds: {@code S_c} open and {@code S_c} closed sessions for each client, and no client evicts another's; for the results, see
  * {@link KeptResults}. Not final: tests substitute tables that forget, to check that the fault is detected.
  */
 public class SessionTable {
@@ -45,6 +46,28 @@ public class SessionTable {
     private static final class ClientSessions {
         private final NavigableMap<Long, Session> sessions = new TreeMap<>();
         private long highestEvicted;
+
+        private boolean isEvicted(long id) {
+            Session session = sessions.get(id);
+            return session == null ? id <= highestEvicted : session.isClosed();
+        }
+
+        /** Forgets all but {@code kept} of these sessions, the least recently used first, and returns their ids. */
+        private List<Long> trim(Predicate<Session> which, int kept) {
+            List<Long> ids = sessions.keySet().stream()
+                    .filter(id -> which.test(sessions.get(id)))
+                    .toList();
+            // By sequence number, then by id: the same choice everywhere. Several go after the limit was lowered.
+            List<Long> forgotten = ids.stream()
+                    .sorted(Comparator.comparing(id -> sessions.get(id).lastUsed()))
+                    .limit(Math.max(0, ids.size() - kept))
+                    .toList();
+            for (long id : forgotten) {
+                sessions.remove(id);
+                highestEvicted = Math.max(highestEvicted, id);
+            }
+            return forgotten;
+        }
     }
 
     /** A request in the batch at {@code at} evicted {@code session}. */
@@ -67,10 +90,10 @@ public class SessionTable {
     public Admission schedule(RequestId request, SequenceNumber at) {
         ClientSessions client = clients.computeIfAbsent(request.client(), id -> new ClientSessions());
         Session session = client.sessions.get(request.session());
+        if (client.isEvicted(request.session())) {
+            return Admission.EVICTED;
+        }
         if (session == null) {
-            if (request.session() <= client.highestEvicted) {
-                return Admission.EVICTED;
-            }
             if (request.number() != 1) {
                 return Admission.SKIP;
             }
@@ -84,21 +107,26 @@ public class SessionTable {
     }
 
     private Session open(RequestId first, ClientSessions client, SequenceNumber at) {
-        while (client.sessions.size() >= sessionsPerClient) { // Several, after the limit was lowered.
-            // By sequence number, then by id: the same choice everywhere.
-            long evicted = client.sessions.entrySet().stream()
-                    .min(Comparator.comparing(
-                                    (Map.Entry<Long, Session> e) -> e.getValue().lastUsed())
-                            .thenComparing(Map.Entry::getKey))
-                    .orElseThrow()
-                    .getKey();
-            client.sessions.remove(evicted);
-            client.highestEvicted = Math.max(client.highestEvicted, evicted);
-            evictions.add(new Eviction(at, first.client(), evicted));
+        if (client.sessions.size() >= sessionsPerClient) {
+            client.trim(other -> !other.isClosed(), sessionsPerClient - 1)
+                    .forEach(evicted -> evictions.add(new Eviction(at, first.client(), evicted)));
         }
         Session session = new Session();
         client.sessions.put(first.session(), session);
         return session;
+    }
+
+    /**
+     * Closes the session of a request that was just scheduled. The session counts as evicted, and its place is free. Its id is remembered
+     * for a while, because forgetting it also bars the lower ids of sessions that are just about to begin.
+     *
+     * @return what a repetition of the request is answered, too
+     */
+    public Result close(RequestId last, SequenceNumber at) {
+        find(last).close();
+        evictions.add(new Eviction(at, last.client(), last.session()));
+        clients.get(last.client()).trim(Session::isClosed, sessionsPerClient);
+        return Result.error(Result.Outcome.SESSION_EVICTED);
     }
 
     /**
@@ -128,12 +156,10 @@ public class SessionTable {
         return session == null ? 0 : session.scheduled();
     }
 
-    /** Whether the session was evicted, or is so old that it must be taken for evicted. */
+    /** Whether the session was evicted or closed, or is so old that it must be taken for evicted. */
     public boolean isEvicted(RequestId request) {
         ClientSessions client = clients.get(request.client());
-        return client != null
-                && request.session() <= client.highestEvicted
-                && !client.sessions.containsKey(request.session());
+        return client != null && client.isEvicted(request.session());
     }
 
     /**

@@ -35,7 +35,7 @@ final class Padding {
     void onScheduled(List<Request> requests) {
         double needed = 0;
         for (Request request : requests) {
-            needed += request.isForService() ? 1 + request.weight() * positionsPerByte : interval;
+            needed += request.needsCheckpoint() ? interval : 1 + request.weight() * positionsPerByte;
         }
         credit = Math.max(-most, Math.min(credit + MARGIN * needed - 1, most));
     }

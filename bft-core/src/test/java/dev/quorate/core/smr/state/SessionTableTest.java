@@ -70,6 +70,38 @@ class SessionTableTest {
     }
 
     @Test
+    void closedSessionsEvictNoOpenOneAndNeverExecuteAgain() {
+        execute(1, 1);
+        for (long job = 2; job < 10; job++) {
+            executeAndClose(job);
+        }
+
+        assertThat(schedule(1, 2)).isEqualTo(EXECUTE);
+        for (long job = 2; job < 10; job++) {
+            assertThat(schedule(job, 1)).isEqualTo(EVICTED);
+            assertThat(schedule(job, 3)).isEqualTo(EVICTED);
+        }
+    }
+
+    @Test
+    void onlyTheLatestClosedSessionsLeaveLowerIdsUsable() {
+        executeAndClose(5);
+        executeAndClose(6);
+        assertThat(table.isEvicted(id(4, 1))).isFalse();
+
+        executeAndClose(7);
+        assertThat(table.isEvicted(id(4, 1))).isTrue();
+    }
+
+    private void executeAndClose(long session) {
+        execute(session, 1);
+        schedule(session, 2);
+        Result result = table.close(id(session, 2), new SequenceNumber(at));
+        table.complete(new SequenceNumber(at), List.of(id(session, 2)), List.of(result));
+        assertThat(table.answer(id(session, 2))).contains(result);
+    }
+
+    @Test
     void whatIsWithTheServiceHasNoAnswerYet() {
         schedule(1, 1);
         assertThat(table.answer(id(1, 1))).isEmpty();

@@ -1,0 +1,74 @@
+package dev.quorate.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Versions;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.tools.Counters;
+import dev.quorate.objects.tools.Toolbox;
+import dev.quorate.objects.tools.ToolboxRules;
+import dev.quorate.testing.FirstCasesInGate;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Short jobs use the key of a server, in a cluster that keeps two sessions for each key. */
+class SharedKeyTest {
+    private static TestCluster cluster(Protocol protocol, int level) {
+        return TestCluster.of(() -> Toolbox.service(ToolboxRules.forNewCluster()))
+                .protocol(protocol)
+                .versions(new Versions(level, 0))
+                .limit(Limit.SESSIONS_PER_CLIENT, 2)
+                .clients(1)
+                .open();
+    }
+
+    private static Counters counters(BftClient client) {
+        return Toolbox.of(client, "").counters();
+    }
+
+    private static void runJobs(TestCluster cluster, int jobs) throws IOException {
+        for (int job = 0; job < jobs; job++) {
+            try (BftClient client = cluster.folder().connect(0)) {
+                counters(client).add("jobs", 1);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @FirstCasesInGate
+    void closedClientsEvictNobody(Protocol protocol) throws IOException {
+        try (TestCluster cluster = cluster(protocol, 4)) {
+            Counters server = counters(cluster.client(0));
+            runJobs(cluster, 3);
+            assertThat(server.add("jobs", 1))
+                    .as("the first call of its session")
+                    .isEqualTo(4);
+            runJobs(cluster, 3);
+            assertThat(server.add("jobs", 1)).isEqualTo(8);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void afterAnEvictionOnlyAWriteWithoutAKeyFails(Protocol protocol) throws IOException {
+        try (TestCluster cluster = cluster(protocol, 3)) {
+            BftClient server = cluster.client(0);
+            counters(server).add("jobs", 1);
+            runJobs(cluster, 2);
+            assertThat(counters(server).get("jobs")).isEqualTo(3);
+            runJobs(cluster, 2);
+            assertThat(counters(new CallKey("once").on(server)).add("jobs", 1)).isEqualTo(6);
+            runJobs(cluster, 2);
+            assertThatThrownBy(() -> counters(server).add("jobs", 1)).hasMessageContaining("evicted");
+        }
+    }
+}
