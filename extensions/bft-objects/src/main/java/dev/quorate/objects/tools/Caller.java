@@ -10,6 +10,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.tools.Refusal.Why;
 import dev.quorate.objects.tools.ToolboxCalls.Later;
+import dev.quorate.objects.tools.host.Waiter;
 import dev.quorate.objects.tools.legacy.Leases;
 import dev.quorate.objects.tools.legacy.Maps;
 import java.time.Duration;
@@ -25,10 +26,15 @@ final class Caller {
     /** The margin in a PBFT cluster with default limits. */
     static final Duration DEFAULT_MARGIN = Duration.ofSeconds(20);
 
+    /** How often a call is sent if the replicas keep forgetting its session or its result. */
+    private static final int ATTEMPTS = 8;
+
     private final BftClient client;
     private final String owner;
     private final Waiter waiter;
     private final Later calls;
+    private final Crowd crowd;
+    private final Releases releases = new Releases(this);
 
     /** The method that each earlier interface has got. */
     interface Mover {
@@ -40,6 +46,7 @@ final class Caller {
         this.owner = Arguments.shorten(String.valueOf(owner), Arguments.MAX_NAME_BYTES);
         this.waiter = waiter;
         this.calls = ObjectClient.of(ToolboxCalls.class, Later.class, client);
+        this.crowd = Crowd.of(client);
     }
 
     BftClient client() {
@@ -52,6 +59,19 @@ final class Caller {
 
     Waiter waiter() {
         return waiter;
+    }
+
+    Crowd crowd() {
+        return crowd;
+    }
+
+    Releases releases() {
+        return releases;
+    }
+
+    /** Logs a failure that no caller is told of. Names of objects may come from anybody, so they cannot begin a line. */
+    void warn(String message) {
+        waiter.warn(message.replaceAll("\\p{Cc}", "?"));
     }
 
     /**
@@ -77,6 +97,20 @@ final class Caller {
                         : CompletableFuture.failedFuture(failure));
     }
 
+    /** Sends a call that is harmless to repeat. It is sent again if the cluster answers, but has forgotten its session or its result. */
+    <T> CompletableFuture<T> sendIdempotent(Function<Later, CompletableFuture<T>> call) {
+        return sendIdempotent(call, ATTEMPTS);
+    }
+
+    private <T> CompletableFuture<T> sendIdempotent(Function<Later, CompletableFuture<T>> call, int attempts) {
+        return send(call)
+                .exceptionallyCompose(failure -> attempts > 1
+                                && cause(failure) instanceof InvocationException e
+                                && (e.reason() == Reason.SESSION_EVICTED || e.reason() == Reason.NUMBER_TOO_OLD)
+                        ? sendIdempotent(call, attempts - 1)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
     /** Sends a call, and waits for its result. */
     <T> T call(Function<Later, CompletableFuture<T>> call) {
         return join(send(call));
@@ -98,8 +132,14 @@ final class Caller {
 
     /** The refusal with which a future has failed, if it has this reason. */
     static Optional<Refusal> refusal(Throwable failure, Why why) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof Refusal refusal && refusal.why() == why ? Optional.of(refusal) : Optional.empty();
+        return cause(failure) instanceof Refusal refusal && refusal.why() == why
+                ? Optional.of(refusal)
+                : Optional.empty();
+    }
+
+    /** The failure of a future, without the wrapper that later stages add. */
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
     /** Waits for a result, and throws what the user is to get. */
@@ -118,14 +158,16 @@ final class Caller {
     }
 
     /** Whether the same call may succeed later. */
-    static boolean isPassing(InvocationException failure) {
-        return failure.reason() != Reason.CLOSED && !failure.reason().isExecuted();
+    static boolean isPassing(Throwable failure) {
+        return cause(failure) instanceof InvocationException e
+                && e.reason() != Reason.CLOSED
+                && !e.reason().isExecuted();
     }
 
     /** Makes a call that is harmless to repeat, until it has an answer. Throws if one fails after {@code deadline}. */
     <T> T untilKnown(Function<Later, CompletableFuture<T>> call, long deadline) throws InterruptedException {
         while (true) {
-            CompletableFuture<T> answer = send(call);
+            CompletableFuture<T> answer = sendIdempotent(call);
             waiter.await(answer, Waiter.NEVER);
             try {
                 return join(answer);

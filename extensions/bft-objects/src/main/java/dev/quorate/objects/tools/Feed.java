@@ -6,6 +6,7 @@ import dev.quorate.objects.Span;
 import dev.quorate.objects.Watch;
 import dev.quorate.objects.Watch.Changes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,79 +17,96 @@ import java.util.concurrent.CompletableFuture;
  * many of them, or with a service that wraps the Toolbox. For one thread.
  */
 final class Feed<K, V> implements AutoCloseable {
-    /** The pause after a failure. */
+    /** The shortest pause after a failure. */
     static final Duration RETRY = Duration.ofMillis(500);
-
-    private static final Duration WAIT = Duration.ofHours(1);
 
     private final Caller caller;
     private final Entries<K, V> entries;
     private final Span<K> span;
-    /** Null until it has begun. */
-    private volatile Watch<K, V> watch;
-    /** Null if nothing is under way. */
-    private CompletableFuture<Changes<K, V>> pending;
+    private final SharedWatch<K, V> shared;
+
+    /** The first answer that this thread has not taken. */
+    private SharedWatch<K, V>.Answer unread;
+
+    /** Whether the thread knows that the watch has begun. */
+    private boolean hasBegun;
+
+    private boolean isAsking;
+
+    /** Null unless the watch has just failed. */
+    private CompletableFuture<Void> pause;
 
     Feed(Caller caller, Entries<K, V> entries, Span<K> span) {
         this.caller = caller;
         this.entries = entries;
         this.span = span;
+        this.shared = caller.crowd().watch(caller.client(), entries, span);
+        this.unread = shared.coming();
     }
 
     boolean hasBegun() {
-        return watch != null;
+        return hasBegun;
     }
 
-    /** Begins where another one stands, without a gap. */
+    /** Begins where another one stands or earlier, without a gap. */
     void beginWith(Feed<?, ?> other) {
-        watch = entries.watch(caller.client(), span, other.watch.position());
+        shared.beginWith(other.shared);
+        hasBegun = true;
     }
 
-    /** Asks the replicas, unless that is under way. When the future has ended, {@link #take} has something. */
+    /** Asks the replicas, unless that is under way. When the future has ended, call {@link #take}. */
     CompletableFuture<?> ask() {
-        if (pending == null) {
-            try {
-                pending = hasBegun() ? watch.nextAsync(WAIT) : begin();
-            } catch (UnsupportedOperationException e) {
-                pending = gapAfterPause(); // A program's own BftClient may be older than watches.
-            }
+        isAsking = true;
+        if (pause != null) {
+            return pause;
         }
-        return pending;
-    }
-
-    private CompletableFuture<Changes<K, V>> begin() {
-        return entries.watchAsync(caller.client(), span).thenApply(begun -> {
-            watch = begun;
-            return gap();
-        });
-    }
-
-    private CompletableFuture<Changes<K, V>> gapAfterPause() {
-        CompletableFuture<Changes<K, V>> later = new CompletableFuture<>();
-        caller.waiter().later(RETRY.toNanos(), () -> later.complete(gap()));
-        return later;
+        return !hasBegun && shared.hasBegun() ? CompletableFuture.completedFuture(null) : unread.ask();
     }
 
     boolean isAsking() {
-        return pending != null;
+        return isAsking;
     }
 
-    /** What the replicas have answered; empty if they have not yet. */
+    /** All that the replicas have answered since the last call; empty if there is nothing. */
     Optional<Changes<K, V>> take() {
-        if (pending == null || !pending.isDone()) {
-            return Optional.empty();
+        if (pause != null) {
+            return pause.isDone() ? Optional.of(startOver()) : Optional.empty();
+        } else if (!hasBegun && shared.hasBegun()) {
+            return Optional.of(startOver());
         }
-        CompletableFuture<Changes<K, V>> answered = pending;
-        pending = null;
         try {
-            return Optional.of(Caller.join(answered));
-        } catch (InvocationException e) {
-            if (e.reason() == InvocationException.Reason.CLOSED) {
+            return unread.hasArrived() ? Optional.of(takeArrived()) : Optional.empty();
+        } catch (InvocationException
+                | UnsupportedOperationException e) { // A program's own BftClient may be older than watches.
+            if (e instanceof InvocationException failure && failure.reason() == InvocationException.Reason.CLOSED) {
                 throw e;
             }
-            pending = gapAfterPause();
+            pause = caller.crowd().pause(caller.waiter());
+            isAsking = true;
             return Optional.empty();
         }
+    }
+
+    private Changes<K, V> takeArrived() {
+        List<Watch.Change<K, V>> changes = new ArrayList<>();
+        boolean hasGap = false;
+        for (; unread.hasArrived(); unread = unread.next()) {
+            Changes<K, V> told = Caller.join(unread.ask());
+            changes.addAll(told.changes());
+            hasGap |= told.hasGap();
+        }
+        hasBegun = true;
+        isAsking = false;
+        return new Changes<>(changes, hasGap);
+    }
+
+    /** Skips all answers so far, and reports a gap in their place. */
+    private Changes<K, V> startOver() {
+        unread = shared.coming();
+        hasBegun = shared.hasBegun();
+        isAsking = false;
+        pause = null;
+        return new Changes<>(List.of(), true);
     }
 
     /** Waits for an answer; empty if there was none until {@code deadline}. */
@@ -102,14 +120,13 @@ final class Feed<K, V> implements AutoCloseable {
         return answer;
     }
 
-    private Changes<K, V> gap() {
-        return new Changes<>(List.of(), true);
-    }
-
     @Override
     public void close() {
-        if (pending != null) {
-            pending.cancel(false);
+        if (pause != null) {
+            pause.cancel(false);
+        }
+        if (caller.crowd().unwatch(entries, span)) {
+            shared.close();
         }
     }
 }

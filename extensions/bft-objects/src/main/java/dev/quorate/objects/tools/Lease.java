@@ -4,9 +4,11 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.objects.tools.ToolboxCalls.Fate;
 import dev.quorate.objects.tools.ToolboxCalls.Turn;
 import dev.quorate.objects.tools.ToolboxCalls.Value;
+import dev.quorate.objects.tools.host.Waiter;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Something that this client holds for a while: a lock, a permit, an item of a queue. Thread-safe.
@@ -22,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  */
 public final class Lease implements AutoCloseable {
+    /** The least time between two attempts of a renewal. */
+    private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
+
     private final Caller caller;
     private final ObjectId id;
     private final UUID ticket;
@@ -30,7 +35,11 @@ public final class Lease implements AutoCloseable {
     /** By the clock of the {@link Waiter}. Counted from before it was asked for, so that the cluster's lasts longer. */
     private volatile long end;
 
-    private volatile boolean isOver;
+    /** Whether the replicas have said that it has run out. */
+    private volatile boolean hasRunOut;
+
+    private final AtomicBoolean isReleased = new AtomicBoolean();
+    private final AtomicBoolean isKept = new AtomicBoolean();
 
     Lease(Caller caller, ObjectId id, UUID ticket, Turn turn, Duration duration, long asked) {
         this.caller = caller;
@@ -59,7 +68,11 @@ public final class Lease implements AutoCloseable {
      * primary cannot give it to another client meanwhile.
      */
     public boolean isHeld() {
-        return !isOver && caller.waiter().now() < end;
+        return !isOver() && caller.waiter().now() < end;
+    }
+
+    private boolean isOver() {
+        return hasRunOut || isReleased.get();
     }
 
     /**
@@ -70,58 +83,104 @@ public final class Lease implements AutoCloseable {
      *     tells whether the lease is held
      */
     public boolean renew() {
-        return !isOver && Caller.join(sendRenewal());
+        return !isOver() && Caller.join(sendRenewal());
     }
 
     private CompletableFuture<Boolean> sendRenewal() {
         long asked = caller.waiter().now();
-        return caller.send(calls -> calls.renew(id, ticket, fencing(), duration, caller.margin()))
+        return caller.sendIdempotent(calls -> calls.renew(id, ticket, fencing(), duration, caller.margin()))
                 .thenApply(isRenewed -> renewed(asked, isRenewed));
     }
 
-    private boolean renewed(long asked, boolean isRenewed) {
+    private synchronized boolean renewed(long asked, boolean isRenewed) {
         if (isRenewed) {
-            end = asked + duration.toNanos();
+            end = Math.max(end, asked + duration.toNanos());
         } else {
-            isOver = true;
+            hasRunOut = true;
         }
         return isRenewed;
     }
 
     /**
      * Renews the lease in the background until it is closed or this process ends: for leaders and members of groups.
-     * Returns this lease. It is lost all the same if the cluster cannot be reached for too long, so look at
-     * {@link #isHeld} before each step that only a holder may do.
+     * Returns this lease. A renewal that fails is repeated for as long as the lease lasts. If none arrives in time, the lease is lost,
+     * and a warning is logged. So look at {@link #isHeld} before each step that only a holder may do.
      *
      * <p>Each renewal is an ordered request, and there are three in each duration. With TPMs, they count against the budget of writes:
      * see docs/guides/tpm.md.
      */
     public Lease keep() {
-        caller.waiter().later(duration.toNanos() / 3, () -> {
-            if (isHeld()) {
-                var unused = sendRenewal().whenComplete((done, failure) -> keep());
-            }
-        });
+        if (isKept.compareAndSet(false, true)) {
+            planRenewal();
+        }
         return this;
     }
 
-    /** Releases the lease for the next client. If the cluster cannot be reached, it runs out by itself. */
+    /** Counted from the lease's end, so that a slow answer does not shorten the time for the next renewal. */
+    private void planRenewal() {
+        renewAt(end - duration.toNanos() * 2 / 3, "this process or the cluster was too slow");
+    }
+
+    /** @param whyLate what to report if the lease has ended by then */
+    private void renewAt(long time, String whyLate) {
+        caller.waiter().later(Math.max(0, time - caller.waiter().now()), () -> {
+            if (isHeld()) {
+                renewInBackground();
+            } else {
+                stopKeeping(whyLate);
+            }
+        });
+    }
+
+    private void renewInBackground() {
+        long began = caller.waiter().now();
+        var unused = sendRenewal().whenComplete((isRenewed, failure) -> {
+            if (failure == null && isRenewed) {
+                planRenewal();
+            } else if (failure == null) {
+                stopKeeping("the cluster has ended it");
+            } else {
+                // A refusal is repeated at the usual pace: the permission may come back.
+                renewAt(
+                        began + (Caller.isPassing(failure) ? RETRY_NANOS : duration.toNanos() / 3),
+                        Caller.cause(failure).getMessage());
+            }
+        });
+    }
+
+    private void stopKeeping(String why) {
+        isKept.set(false);
+        if (!isReleased.get()) {
+            caller.warn("Lost the lease of the " + id + " with fencing number " + fencing() + ": " + why);
+        }
+    }
+
+    /**
+     * Releases the lease for the next client, and waits for the cluster's answer. If the call times out or the client is overloaded, this
+     * logs a warning and returns. The release is then repeated in the background, until it arrives or the client is closed.
+     */
     @Override
     public void close() {
-        if (!isOver) {
-            isOver = true;
+        if (!isReleased.getAndSet(true) && !hasRunOut) {
             try {
-                caller.call(calls -> calls.release(id, ticket, fencing(), Fate.RETURNED));
+                release(Fate.RETURNED);
             } catch (InvocationException e) {
-                // It runs out.
+                if (Caller.isPassing(e)) { // Releases reports the others.
+                    caller.warn(
+                            "The " + id + " is not released yet, and the release will be repeated: " + e.getMessage());
+                }
             }
         }
     }
 
-    /** Removes an item for good; false if the lease had run out, so that somebody else may get it. */
+    /** Removes an item for good; false if the replicas no longer had the lease, so that somebody else may get the item. */
     boolean done() {
-        isOver = true;
-        return caller.call(calls -> calls.release(id, ticket, fencing(), Fate.DONE));
+        isReleased.set(true);
+        return release(Fate.DONE);
+    }
+
+    private boolean release(Fate fate) {
+        return Caller.join(caller.releases().send(new Releases.Release(id, ticket, fencing(), fate)));
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.quorate.objects.tools.ToolboxCalls.Use;
 import dev.quorate.objects.tools.ToolboxCalls.Wish;
 import dev.quorate.objects.tools.ToolboxState.Ticket;
 import dev.quorate.objects.tools.ToolboxState.TicketKey;
+import dev.quorate.objects.tools.host.Waiter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,11 +36,12 @@ final class Line {
     private final Use use;
     private final Optional<Typed<?>> typed;
     private final Duration lease;
-    private final UUID ticket = UUID.randomUUID();
+    private final UUID ticket;
+    private final Crowd.Place inCrowd;
     /** The latest call, while the replicas may have this ticket. Otherwise null. */
     private CompletableFuture<Turn> asking;
-    /** Null unless it has had to wait. */
-    private Vigil<TicketKey, Ticket> vigil;
+    /** Null unless it is the first of this client's waiters. */
+    private LeaseWaiter<TicketKey, Ticket> leaseWaiter;
 
     Line(Caller caller, Use use, Optional<Typed<?>> typed, Duration lease) {
         this.caller = caller;
@@ -47,6 +49,8 @@ final class Line {
         this.use = use;
         this.typed = typed;
         this.lease = lease;
+        this.ticket = waiter.newTicket();
+        this.inCrowd = caller.crowd().new Place(use.id());
     }
 
     /** A lease, or empty if this client's turn did not come within {@code wait}. Without a wait, it still awaits one answer. */
@@ -84,6 +88,7 @@ final class Line {
                 return Optional.empty();
             }
             Turn turn = Caller.join(asking);
+            inCrowd.wakeServed(turn.line());
             if (turn.fencing() > 0) {
                 asking = null;
                 return Optional.of(new Lease(caller, use.id(), ticket, turn, lease, asked));
@@ -91,7 +96,25 @@ final class Line {
                 asking = null;
                 return Optional.empty();
             }
-            vigil(turn).await(turn.line(), turn.now(), turn.place(), Math.min(deadline, asked + renewal));
+            awaitNews(turn, Math.min(deadline, asked + renewal));
+        }
+    }
+
+    /** Returns when it is time to ask again. Only the first of this client's waiters watches the replicas. */
+    private void awaitNews(Turn turn, long end) throws InterruptedException {
+        CompletableFuture<Crowd.Wake> woken = inCrowd.take(turn.place());
+        if (!woken.isDone()) {
+            stopWatching();
+        }
+        if (waiter.await(woken, end) && woken.join() == Crowd.Wake.FIRST) {
+            leaseWaiter(turn).await(turn.line(), turn.now(), turn.place(), end);
+        }
+    }
+
+    private void stopWatching() {
+        if (leaseWaiter != null) {
+            leaseWaiter.close();
+            leaseWaiter = null;
         }
     }
 
@@ -103,36 +126,36 @@ final class Line {
             boolean mayPass = Caller.refusal(failure, Why.QUOTA).isPresent()
                     || Caller.refusal(failure, Why.COUNT).isPresent();
             return mayPass && sweeps > 0
-                    ? caller.send(ToolboxCalls.Later::sweep).thenCompose(hasMore -> ask(wish, hasMore ? sweeps - 1 : 0))
+                    ? caller.sendIdempotent(ToolboxCalls.Later::sweep)
+                            .thenCompose(hasMore -> ask(wish, hasMore ? sweeps - 1 : 0))
                     : CompletableFuture.failedFuture(failure);
         });
     }
 
     private CompletableFuture<Turn> ask(Use checked, Wish wish) {
-        return caller.send(calls -> calls.ask(checked, ticket, wish));
+        return caller.sendIdempotent(calls -> calls.ask(checked, ticket, wish));
     }
 
-    private Vigil<TicketKey, Ticket> vigil(Turn turn) {
-        if (vigil == null) {
-            vigil = new Vigil<>(
+    private LeaseWaiter<TicketKey, Ticket> leaseWaiter(Turn turn) {
+        if (leaseWaiter == null) {
+            leaseWaiter = new LeaseWaiter<>(
                     caller,
                     use.id(),
                     TICKETS,
                     Span.key(new TicketKey(use.id(), turn.client(), ticket)),
                     change -> change.value().map(Ticket::isHeld).orElse(true));
         }
-        return vigil;
+        return leaseWaiter;
     }
 
-    /** Does not wait. If the release is lost, the place or the lease runs out. */
+    /** Does not wait for the release. */
     private void leave() {
-        if (vigil != null) {
-            vigil.close();
-        }
+        stopWatching();
+        inCrowd.leave();
         if (asking != null) {
             var unused = asking.handle((turn, failure) -> ticket)
-                    .thenCompose(same ->
-                            caller.send(calls -> calls.release(use.id(), ticket, ToolboxCalls.ANY, Fate.RETURNED)));
+                    .thenCompose(same -> caller.releases()
+                            .send(new Releases.Release(use.id(), ticket, ToolboxCalls.ANY, Fate.RETURNED)));
         }
     }
 }

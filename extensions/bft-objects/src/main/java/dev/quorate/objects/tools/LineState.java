@@ -20,4 +20,9 @@ record LineState(
     long ahead(long place) {
         return Math.max(0, Math.min(place - firstPlace, waiting - 1));
     }
+
+    /** Whether a place was given out, and the front of the line is beyond it. */
+    boolean hasPassed(long place) {
+        return waiting == 0 ? place <= lastPlace : place < firstPlace;
+    }
 }

@@ -7,6 +7,7 @@ import dev.quorate.objects.Watch.Changes;
 import dev.quorate.objects.tools.SharedMap.Versioned;
 import dev.quorate.objects.tools.ToolboxState.Content;
 import dev.quorate.objects.tools.ToolboxState.EntryKey;
+import dev.quorate.objects.tools.host.Waiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

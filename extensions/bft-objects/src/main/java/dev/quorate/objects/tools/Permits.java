@@ -74,7 +74,7 @@ public final class Permits {
 
     /** The current holders, in order of arrival. More than 500 take several calls. */
     public List<Holder> heldBy() {
-        return caller.call(this::allHolders).holders();
+        return Caller.join(caller.sendIdempotent(this::allHolders)).holders();
     }
 
     private CompletableFuture<Holders> allHolders(ToolboxCalls.Later calls) {
@@ -101,13 +101,13 @@ public final class Permits {
     public Optional<List<Holder>> awaitHeldBy(Predicate<List<Holder>> condition, Duration wait)
             throws InterruptedException {
         long deadline = caller.waiter().deadline(wait);
-        try (var vigil = new Vigil<>(caller, use.id(), HOLDERS, Slot.after(use.id(), 0), change -> true)) {
+        try (var leaseWaiter = new LeaseWaiter<>(caller, use.id(), HOLDERS, Slot.after(use.id(), 0), change -> true)) {
             while (true) {
                 Holders all = caller.untilKnown(this::allHolders, deadline);
                 if (condition.test(all.holders())) {
                     return Optional.of(all.holders());
                 }
-                vigil.await(all.line(), all.now(), 0, deadline);
+                leaseWaiter.await(all.line(), all.now(), 0, deadline);
                 if (caller.waiter().now() >= deadline) {
                     return Optional.empty();
                 }

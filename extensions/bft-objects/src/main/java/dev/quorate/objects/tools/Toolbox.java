@@ -6,6 +6,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.tools.ObjectId.Kind;
 import dev.quorate.objects.tools.ToolboxCalls.Use;
+import dev.quorate.objects.tools.host.Waiter;
 import dev.quorate.objects.tools.legacy.CounterBook;
 import dev.quorate.objects.tools.legacy.LeaseBook;
 import dev.quorate.objects.tools.legacy.Leases;
@@ -70,6 +71,11 @@ public final class Toolbox {
      */
     public static Toolbox of(BftClient client, String owner) {
         return new Toolbox(client, owner, Waiter.SYSTEM);
+    }
+
+    /** The toolbox of a client on another clock than the machine's: a hook for simulations. */
+    public static Toolbox of(BftClient client, String owner, Waiter waiter) {
+        return new Toolbox(client, owner, waiter);
     }
 
     /**

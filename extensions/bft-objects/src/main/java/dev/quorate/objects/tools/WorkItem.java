@@ -24,7 +24,11 @@ public final class WorkItem<T> implements AutoCloseable {
         return lease;
     }
 
-    /** Takes it out of the queue for good; false if the lease had run out, so that somebody else may do it again. */
+    /**
+     * Takes the item out of the queue for good. False means that the replicas no longer had the lease, so somebody else may do the item again.
+     *
+     * @throws dev.quorate.core.InvocationException if the cluster does not answer. The call is then repeated in the background
+     */
     public boolean done() {
         return lease.done();
     }

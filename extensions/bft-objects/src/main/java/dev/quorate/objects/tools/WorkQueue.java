@@ -79,13 +79,13 @@ public final class WorkQueue<T> {
         return Optional.empty();
     }
 
-    /** Does not wait. If the call is lost, the item comes back once more. */
+    /** Does not wait. If the call is late, the item comes back once more. */
     static void reject(Caller caller, ObjectId id, UUID ticket, RuntimeException cause) {
         LOG.log(
                 System.Logger.Level.WARNING,
                 "Set aside an item of the " + id + " that this client cannot read: see WorkQueue.retryRejected",
                 cause);
-        var unused = caller.send(calls -> calls.release(id, ticket, ToolboxCalls.ANY, Fate.REJECTED));
+        var unused = caller.releases().send(new Releases.Release(id, ticket, ToolboxCalls.ANY, Fate.REJECTED));
     }
 
     /** How many items are waiting, excluding those in progress and those set aside. */

@@ -15,6 +15,7 @@ import dev.quorate.objects.tools.ObjectId.Kind;
 import dev.quorate.objects.tools.ToolboxCalls.Turn;
 import dev.quorate.objects.tools.ToolboxCalls.Use;
 import dev.quorate.objects.tools.ToolboxCalls.Wish;
+import dev.quorate.objects.tools.host.Waiter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -42,6 +43,7 @@ final class Scene implements Waiter {
     private final Consumer<Duration> agreedTime;
     private final Queue<Plan> plans =
             new PriorityQueue<>(Comparator.comparingLong(Plan::at).thenComparingLong(Plan::number));
+    private final List<String> warnings = new ArrayList<>();
     private long now;
     private long planned;
     private int calls;
@@ -115,6 +117,15 @@ final class Scene implements Waiter {
                 .isInstanceOfSatisfying(
                         InvocationException.class,
                         e -> assertThat(e.reason()).isEqualTo(InvocationException.Reason.REFUSED));
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    @Override
+    public void warn(String message) {
+        warnings.add(message);
     }
 
     int calls() {

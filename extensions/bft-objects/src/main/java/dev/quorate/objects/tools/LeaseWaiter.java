@@ -4,6 +4,7 @@ import dev.quorate.objects.Entries;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.Watch.Change;
 import dev.quorate.objects.Watch.Changes;
+import dev.quorate.objects.tools.host.Waiter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
  * lease has run out, which the replicas notice only in a call. For that, every waiter follows the object's {@link LineState#due},
  * at leisure. The first in line calls when it has passed, and the others only if that changes nothing.
  */
-final class Vigil<K, V> implements AutoCloseable {
+final class LeaseWaiter<K, V> implements AutoCloseable {
     private static final Entries<ObjectId, LineState> LINES =
             Entries.ofMap(ToolboxCalls.class, "lines", ObjectId.class, LineState.class);
 
@@ -34,7 +35,7 @@ final class Vigil<K, V> implements AutoCloseable {
     private final Feed<ObjectId, LineState> line;
     private long quietUntil;
 
-    Vigil(Caller caller, ObjectId id, Entries<K, V> entries, Span<K> span, Predicate<Change<K, V>> wakes) {
+    LeaseWaiter(Caller caller, ObjectId id, Entries<K, V> entries, Span<K> span, Predicate<Change<K, V>> wakes) {
         this.waiter = caller.waiter();
         this.own = new Feed<>(caller, entries, span);
         this.wakes = wakes;

@@ -1,14 +1,15 @@
-package dev.quorate.objects.tools;
+package dev.quorate.objects.tools.host;
 
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A client's clock, and its way to wait. Tests have one that takes no real time. */
-interface Waiter {
+/** A Toolbox's clock, its way to wait, its random tickets and its log. Simulations have one that takes no real time. */
+public interface Waiter {
     /** That of the machine. */
     Waiter SYSTEM = new Waiter() {
         private final long start = System.nanoTime();
@@ -48,6 +49,16 @@ interface Waiter {
 
     /** Does something after a while, on another thread, which it must not block. */
     void later(long nanos, Runnable action);
+
+    /** Names a request for a lease. No other request of this client may have the same ticket. */
+    default UUID newTicket() {
+        return UUID.randomUUID();
+    }
+
+    /** Reports a failure that no caller is told of. */
+    default void warn(String message) {
+        System.getLogger("dev.quorate.objects.tools.Toolbox").log(System.Logger.Level.WARNING, message);
+    }
 
     /** When {@code wait} is over, counted from now. */
     default long deadline(Duration wait) {

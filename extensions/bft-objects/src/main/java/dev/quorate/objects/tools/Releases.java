@@ -1,0 +1,79 @@
+package dev.quorate.objects.tools;
+
+import dev.quorate.objects.tools.ToolboxCalls.Fate;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gives up the leases and places of one {@link Toolbox}. A release that fails is repeated until it arrives or the client closes: even
+ * after a long outage, a delayed request may still get or renew its lease. Only a few are repeated at a time, so that they do not
+ * overload the client. Thread-safe.
+ */
+final class Releases {
+    private static final int AT_A_TIME = 32;
+
+    /** As many as a client may have leases by default. */
+    private static final int MOST_WAITING = 100_000;
+
+    /** @param fencing {@link ToolboxCalls#ANY} for whatever the ticket has */
+    record Release(ObjectId id, UUID ticket, long fencing, Fate fate) {}
+
+    private final Caller caller;
+
+    // Guarded by this.
+    private final Deque<Release> waiting = new ArrayDeque<>();
+    private boolean isRepeating;
+
+    Releases(Caller caller) {
+        this.caller = caller;
+    }
+
+    /** Ends with the first attempt. The result is false if the replicas did not have the ticket any more. */
+    CompletableFuture<Boolean> send(Release release) {
+        return caller.sendIdempotent(calls -> calls.release(release.id, release.ticket, release.fencing, release.fate))
+                .whenComplete((wasThere, failure) -> {
+                    if (failure != null
+                            && !(Caller.isPassing(failure) && repeatLater(release))
+                            && release.fencing != ToolboxCalls.ANY) {
+                        caller.warn("Cannot release the " + release.id
+                                + ", so others have to wait until its lease runs out: "
+                                + Caller.cause(failure).getMessage());
+                    }
+                });
+    }
+
+    /** Returns false if too many wait. */
+    private synchronized boolean repeatLater(Release release) {
+        if (waiting.size() >= MOST_WAITING) {
+            return false;
+        }
+        waiting.add(release);
+        if (!isRepeating) {
+            isRepeating = true;
+            caller.waiter().later(Feed.RETRY.toNanos(), this::repeat);
+        }
+        return true;
+    }
+
+    private void repeat() {
+        List<Release> round = takeRound();
+        if (!round.isEmpty()) {
+            var unused = CompletableFuture.allOf(round.stream().map(this::send).toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((all, failure) ->
+                            caller.waiter().later(Caller.isPassing(failure) ? Feed.RETRY.toNanos() : 0, this::repeat));
+        }
+    }
+
+    private synchronized List<Release> takeRound() {
+        List<Release> round = new ArrayList<>();
+        while (round.size() < AT_A_TIME && !waiting.isEmpty()) {
+            round.add(waiting.remove());
+        }
+        isRepeating = !round.isEmpty();
+        return round;
+    }
+}

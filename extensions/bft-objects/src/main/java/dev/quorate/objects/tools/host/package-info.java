@@ -1,0 +1,6 @@
+/**
+ * What a Toolbox needs from its machine, so that a simulation can run it on virtual time.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.objects.tools.host;
