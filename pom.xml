@@ -45,6 +45,7 @@
     <module>testing/bft-junit</module>
     <module>testing/bft-test-support</module>
     <module>testing/bft-store-testkit</module>
+    <module>testing/bft-simulated-app</module>
     <module>testing/bft-project-tests</module>
   </modules>
 

@@ -33,6 +33,7 @@ import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Members;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.client.Application;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +83,7 @@ public final class Simulation {
     private CoreFactory cores = CoreFactory.PRODUCTION;
     private Set<Capability> capabilities = Capability.present();
     private Consumer<World> observer = world -> {};
+    private Optional<Application> application = Optional.empty();
 
     private Simulation(Supplier<? extends ReplicatedService> services, OperationGenerator operations) {
         this.services = services;
@@ -96,6 +98,15 @@ public final class Simulation {
                 .operationsOfFaultyClients(SimService::faultyOperation);
         registers.isCommand = true;
         return registers;
+    }
+
+    /** Simulates an application with its processes, as {@code simulate --application} does. */
+    public static Simulation ofApplication(Application application) {
+        Simulation simulation = of(application::newService, application::nextOperation)
+                .reads(application::isRead)
+                .atNewestLevel();
+        simulation.application = Optional.of(application);
+        return simulation;
     }
 
     /**
@@ -242,6 +253,9 @@ public final class Simulation {
         } else if (!mild) {
             plan = Hardships.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand);
         }
+        if (application.isPresent()) {
+            plan = application.get().extend(new Seed(seed), plan);
+        }
         if (!mild && manyChanges && isCommand) {
             plan = Upgrades.add(new Seed(seed), plan);
         }
@@ -266,7 +280,12 @@ public final class Simulation {
                 operations,
                 operation -> plan.fastReads() && reads.test(operation),
                 faultyOperations.orElse(operations));
-        new Run(world, plan, cluster, capabilities).execute(!mild);
+        try {
+            application.ifPresent(own -> own.start(world, plan, cluster.activeClients()));
+            new Run(world, plan, cluster, capabilities).execute(!mild);
+        } finally {
+            application.ifPresent(Application::stop);
+        }
         return result(world, plan, checkers);
     }
 
@@ -395,7 +414,7 @@ public final class Simulation {
                 world.journal().events(),
                 world.journal().digest(),
                 world.violation().isPresent() ? world.journal().lastInWords() : List.of(),
-                isCommand
+                isCommand || application.isPresent()
                         ? command(world.seed(), plan)
                         : words.repeat(world.seed().value()));
     }
@@ -419,6 +438,7 @@ public final class Simulation {
                 .append(" --seed ")
                 .append(seed);
         replicas.ifPresent(n -> command.append(" --replicas ").append(n));
+        application.ifPresent(any -> command.append(" --application"));
         if (manyChanges) {
             command.append(" --changes");
         }

@@ -28,6 +28,13 @@ public enum Invariant {
     TRUE_BACKUPS,
     TRUE_HEALTH,
 
+    // Applications
+    CALLS_END,
+    KEYS_RUN_ONCE,
+    ONE_HOLDER,
+    RELEASED_IS_FREE,
+    KEPT_LEASE_LASTS,
+
     // Evidence
     MAKES_VALID,
     SOUND_EVIDENCE,

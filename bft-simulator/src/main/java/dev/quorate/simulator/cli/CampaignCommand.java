@@ -3,6 +3,7 @@ package dev.quorate.simulator.cli;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
+import dev.quorate.simulator.node.client.Application;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Spec;
         name = "campaign",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Runs the standard campaign: each seed in both protocols, with and without --changes.",
+        description =
+                "Runs the standard campaign: each seed in both protocols, with and without --changes. Some seeds also run with --application.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every invariant held, and every situation was reached",
@@ -29,6 +31,9 @@ import picocli.CommandLine.Spec;
             "2:the command is wrong, or the simulator itself failed"
         })
 final class CampaignCommand implements Callable<Integer> {
+    /** A run with an application takes several times as long as another. */
+    private static final int APPLICATION_STRIDE = 20;
+
     private static final int SHOWN_EVENTS = 40;
     private static final int RUNS_BETWEEN_REPORTS = 20;
 
@@ -52,7 +57,12 @@ final class CampaignCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    private record Part(String name, Campaign campaign) {}
+    /** @param stride it runs the seeds that are multiples of this */
+    private record Part(String name, int stride, Campaign campaign) {
+        private long runs(SeedRange seeds) {
+            return Math.floorDiv(seeds.last(), stride) - Math.floorDiv(seeds.first() - 1, stride);
+        }
+    }
 
     private final List<Part> parts = new ArrayList<>();
     private final SituationReport situations = new SituationReport();
@@ -64,17 +74,13 @@ final class CampaignCommand implements Callable<Integer> {
         if (!(minutes > 0)) {
             throw new CommandLine.ParameterException(spec.commandLine(), "--minutes must be above 0");
         }
-        for (Protocol protocol : Protocol.values()) {
-            Supplier<Simulation> plain =
-                    () -> (map ? Simulation.ofRegisters().onMap() : Simulation.ofRegisters()).protocol(protocol);
-            parts.add(new Part(protocol.configName(), new Campaign(plain, this::ran)));
-            parts.add(new Part(
-                    protocol.configName() + " --changes",
-                    new Campaign(() -> plain.get().manyChanges(), this::ran)));
+        addParts("", 1, () -> map ? Simulation.ofRegisters().onMap() : Simulation.ofRegisters());
+        if (Application.find().isPresent()) { // Otherwise the campaign misses its situations.
+            addParts(" --application", APPLICATION_STRIDE, Main::ofApplication);
         }
         start = System.nanoTime();
         try {
-            Jobs.run(0, planned() - 1, jobs, this::run);
+            Jobs.run(0, Math.multiplyExact(seeds.last() - seeds.first() + 1, parts.size()) - 1, jobs, this::run);
         } catch (IllegalArgumentException | IllegalStateException | ArithmeticException e) {
             spec.commandLine().getErr().println("simulate: " + e.getMessage());
             return ExitCode.USAGE;
@@ -83,14 +89,25 @@ final class CampaignCommand implements Callable<Integer> {
         return summarize(spec.commandLine().getOut()) ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
+    private void addParts(String option, int stride, Supplier<Simulation> simulations) {
+        for (Protocol protocol : Protocol.values()) {
+            String name = protocol.configName() + option;
+            Supplier<Simulation> plain = () -> simulations.get().protocol(protocol);
+            parts.add(new Part(name, stride, new Campaign(plain, this::ran)));
+            parts.add(new Part(
+                    name + " --changes", stride, new Campaign(() -> plain.get().manyChanges(), this::ran)));
+        }
+    }
+
     private long planned() {
-        return Math.multiplyExact(seeds.last() - seeds.first() + 1, parts.size());
+        return parts.stream().mapToLong(part -> part.runs(seeds)).sum();
     }
 
     /** The parts take turns, so that a time limit shortens all alike. */
     private boolean run(long number) {
         Part part = parts.get((int) (number % parts.size()));
-        return part.campaign().run(seeds.first() + number / parts.size()) && seconds() < minutes * 60;
+        long seed = seeds.first() + number / parts.size();
+        return (seed % part.stride() != 0 || part.campaign().run(seed)) && seconds() < minutes * 60;
     }
 
     private double seconds() {

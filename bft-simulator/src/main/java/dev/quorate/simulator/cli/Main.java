@@ -6,6 +6,7 @@ import dev.quorate.simulator.Shrinker;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
+import dev.quorate.simulator.node.client.Application;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +70,11 @@ public final class Main implements Callable<Integer> {
 
     @Option(names = "--watches", description = "As --map, and clients also watch ranges of the map.")
     private boolean watches;
+
+    @Option(
+            names = "--application",
+            description = "Run an application whose processes make calls with keys, hold leases, and watch.")
+    private boolean application;
 
     @Option(
             names = "--slowdowns",
@@ -171,7 +177,7 @@ public final class Main implements Callable<Integer> {
     }
 
     private Simulation simulation(Reduction reduction) {
-        Simulation simulation = Simulation.ofRegisters()
+        Simulation simulation = (application ? ofApplication() : Simulation.ofRegisters())
                 .protocol(Protocol.named(protocol))
                 .signatures(signatures)
                 .reduced(reduction);
@@ -191,6 +197,12 @@ public final class Main implements Callable<Integer> {
             simulation.withWatches();
         }
         return replicas == null ? simulation : simulation.replicas(replicas);
+    }
+
+    static Simulation ofApplication() {
+        return Simulation.ofApplication(Application.find()
+                .orElseThrow(() -> new IllegalStateException(
+                        "no application is on the class path: use the script bft-simulator/simulate")));
     }
 
     private void print(SeedRange range, Campaign campaign) {

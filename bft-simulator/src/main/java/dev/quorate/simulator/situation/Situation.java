@@ -93,6 +93,15 @@ public enum Situation {
     EPOCHS_APART("replica is two changes behind another one"),
     REPLICA_REMOVED("replica was removed"),
 
+    // --- applications
+    PROCESS_CRASHES("application's process crashes"),
+    PROCESS_CLOSES("application closes its client while threads use it"),
+    CLIENT_OVERLOADED("application's call is refused for overload"),
+    UNSETTLED_KEY_REPEATED("application repeats a key whose outcome it does not know"),
+    RELEASE_DELAYED("release of a lease fails at first"),
+    KEPT_LEASE_SURVIVES("kept lease outlasts failed calls"),
+    KEPT_LEASE_LOST("kept lease is lost"),
+
     // --- clients
     REQUEST_SKIPPED("replica skips an ordered request that is not next in its session"),
     SESSION_EVICTED("client learns that its session was evicted"),

@@ -26,7 +26,7 @@ class ReleaseTest {
     private static final String VERSION = "9.9.9";
     private static final String COMMAND = "mvn -Prelease -DskipTests deploy";
     private static final Set<String> UNPUBLISHED =
-            Set.of("bft-test-support", "bft-project-tests", "bft-benchmark", "starter");
+            Set.of("bft-test-support", "bft-project-tests", "bft-simulated-app", "bft-benchmark", "starter");
     private static final Set<String> WITHOUT_JARS = Set.of("quorate", "bft-bom");
 
     @TempDir

@@ -2,6 +2,7 @@ package dev.quorate.simulator.node.client;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
@@ -67,6 +68,14 @@ public final class SessionRun {
     public interface Listener {
         /** {@code result} is empty if the client gave up. */
         void ended(long ticket, Optional<Result> result);
+
+        /** The client has given up. */
+        default void failed(long ticket, InvocationException.Reason reason) {
+            ended(ticket, Optional.empty());
+        }
+
+        /** The cluster no longer admits the client. */
+        default void removed() {}
 
         /** A watch has ended with an answer. */
         default void watched(long ticket, MapChanges told) {}
@@ -190,12 +199,12 @@ public final class SessionRun {
         handle(new ClientEvent.Prove(ticket, query, Optional.empty()));
     }
 
-    void watch(ClientEvent.Watch watch) {
+    public void watch(ClientEvent.Watch watch) {
         notForService.add(watch.ticket());
         handle(watch);
     }
 
-    void cancelWatch(long ticket) {
+    public void cancelWatch(long ticket) {
         handle(new ClientEvent.CancelWatch(ticket));
     }
 
@@ -242,6 +251,13 @@ public final class SessionRun {
     /** Whether it was closed, or the cluster no longer admits its client. */
     public boolean isClosed() {
         return closed;
+    }
+
+    /** Frees the session, as a client does that closes. The listener is told of {@code ticket} when that is over. */
+    public void free(long ticket) {
+        flush();
+        notForService.add(ticket);
+        handle(new ClientEvent.Close(ticket));
     }
 
     /** Nothing happens any more. */
@@ -321,7 +337,7 @@ public final class SessionRun {
             } else if (outcome instanceof ClientEffect.Fail fail) {
                 world.coverage().count("invocation fails: " + fail.reason());
                 giveUp(fail.ticket());
-                listener.ended(fail.ticket(), Optional.empty());
+                listener.failed(fail.ticket(), fail.reason());
             } else if (outcome instanceof ClientEffect.Contradicted contradicted) {
                 world.note(Situation.CLIENT_CATCHES_LIAR, client, "finds " + contradicted.replica() + " faulty");
             }
@@ -347,6 +363,11 @@ public final class SessionRun {
             world.note("client follows to another epoch", client, "goes on in " + config.epoch());
             isBetweenEpochs = true;
             return Optional.of(new Next(config, newCore()));
+        }
+
+        @Override
+        public void removed() {
+            listener.removed();
         }
 
         @Override

@@ -40,6 +40,8 @@ public final class SimClient implements SimNetwork.Node {
     private final Predicate<Bytes> reads;
     private final Randomness random;
     private final List<SimSession> sessions = new ArrayList<>();
+    private final List<Application.Guest> guests = new ArrayList<>();
+
     /** How the epochs ended that it has seen end. */
     private final List<Verified<Handover>> epochs = new ArrayList<>();
 
@@ -107,7 +109,11 @@ public final class SimClient implements SimNetwork.Node {
 
     /** The driver of one of its sessions. All of them know the same configuration. */
     private Optional<SessionRun> anyDriver() {
-        return sessions.stream().findFirst().map(SimSession::driver).or(() -> watcher.map(SimWatcher::driver));
+        return sessions.stream()
+                .findFirst()
+                .map(SimSession::driver)
+                .or(() -> watcher.map(SimWatcher::driver))
+                .or(() -> guests.stream().findFirst().map(Application.Guest::session));
     }
 
     /** Begins. */
@@ -126,14 +132,32 @@ public final class SimClient implements SimNetwork.Node {
         }
     }
 
-    private void open(int operations) {
+    /** A session for a guest, which has to be {@linkplain #admit admitted} before it calls. */
+    public SessionRun newSession(SessionRun.Listener listener) {
+        return new SessionRun(world, id, nextSession(), listener);
+    }
+
+    public void admit(Application.Guest guest) {
+        guests.add(guest);
+        epochs.forEach(guest.session()::take);
+    }
+
+    public void dismiss(Application.Guest guest) {
+        guests.remove(guest);
+    }
+
+    private long nextSession() {
         lastSession += random.between(1, 3);
         long session = lastSession + clockAhead * RequestId.SESSION_STEP;
         if (session < highestSession) {
             world.situations().reached(Situation.CLIENT_CLOCK_SET_BACK);
         }
         highestSession = Math.max(highestSession, session);
-        sessions.add(new SimSession(world, this, session, operations, plan.pipeline(), random));
+        return session;
+    }
+
+    private void open(int operations) {
+        sessions.add(new SimSession(world, this, nextSession(), operations, plan.pipeline(), random));
         world.coverage().count("client opens a session");
         epochs.forEach(sessions.get(sessions.size() - 1).driver()::take);
         sessions.get(sessions.size() - 1).start();
@@ -152,7 +176,7 @@ public final class SimClient implements SimNetwork.Node {
                 return false;
             }
         }
-        return lastRound || remaining == 0;
+        return guests.isEmpty() && (lastRound || remaining == 0);
     }
 
     /** How many invocations have not ended, or are still to come in the sessions that it has. */
@@ -160,6 +184,9 @@ public final class SimClient implements SimNetwork.Node {
         int left = 0;
         for (SimSession session : sessions) {
             left += session.left();
+        }
+        for (Application.Guest guest : guests) {
+            left += guest.left();
         }
         return left;
     }
@@ -222,6 +249,7 @@ public final class SimClient implements SimNetwork.Node {
             remember(accepted.message().as(Handover.class));
         }
         watcher.ifPresent(own -> own.driver().take(accepted.message()));
+        guests.forEach(guest -> guest.session().take(accepted.message()));
         for (SimSession session : List.copyOf(sessions)) {
             session.driver().take(accepted.message());
             if (accepted.message().message() instanceof Handover && plan.callsAtEpochEnds()) {
@@ -254,6 +282,7 @@ public final class SimClient implements SimNetwork.Node {
 
     /** Other clients rely on their timers. */
     private void tell(Consumer<SessionRun> news) {
+        guests.forEach(guest -> news.accept(guest.session()));
         if (isAttentive()) {
             List.copyOf(sessions).forEach(session -> news.accept(session.driver()));
             watcher.ifPresent(own -> news.accept(own.driver()));

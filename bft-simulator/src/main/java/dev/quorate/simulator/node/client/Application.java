@@ -1,0 +1,46 @@
+package dev.quorate.simulator.node.client;
+
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Plugins;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.node.World;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A service, and programs that use it through production's client libraries. It is a plug-in, because those libraries depend on the
+ * simulator. An instance serves one run at a time.
+ */
+public interface Application {
+    /** A process that shares the key and the machine of a {@link SimClient}. */
+    interface Guest {
+        SessionRun session();
+
+        /** A measure of its remaining work. After the fault phase it has to fall, and reach 0. */
+        int left();
+    }
+
+    /** A new instance of the one on the class path. */
+    static Optional<Application> find() {
+        return Plugins.of(Application.class).findFirst();
+    }
+
+    ReplicatedService newService();
+
+    /** What the simulator's own clients ask for, correct and faulty ones. */
+    Bytes nextOperation(Randomness random);
+
+    boolean isRead(Bytes operation);
+
+    /** Adds the time and the faults that its programs need. */
+    RunPlan extend(Seed seed, RunPlan plan);
+
+    /** Starts processes beside these clients. They report what they find to the world. */
+    void start(World world, RunPlan plan, List<SimClient> clients);
+
+    /** Ends the threads of the run. */
+    void stop();
+}

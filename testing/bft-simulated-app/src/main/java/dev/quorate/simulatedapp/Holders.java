@@ -1,0 +1,140 @@
+package dev.quorate.simulatedapp;
+
+import dev.quorate.objects.tools.Lease;
+import dev.quorate.objects.tools.Permits;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.situation.Situation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Holds, keeps and releases leases, and checks {@code one-holder}, {@code released-is-free} and {@code kept-lease-lasts}. */
+final class Holders {
+    /** Outlasts the run, so only a release ends it. */
+    private static final Duration LONG = Duration.ofHours(1);
+
+    private static final long SAMPLE_NANOS = Duration.ofMillis(50).toNanos();
+
+    /** So many calls, with a pause after each, give a process the time to repeat its releases. */
+    private static final int CALLS_TO_RELEASE = 20;
+
+    private static final String GROUP = "members";
+    private static final String LEADER = "leader";
+
+    private final boolean isTimeBounded;
+
+    /** The leases that each lock has had. */
+    private final Map<String, List<Lease>> ofLocks = new TreeMap<>();
+
+    /** @param isTimeBounded whether the agreed time stays within the skew that the margin of a lease allows for */
+    Holders(boolean isTimeBounded) {
+        this.isTimeBounded = isTimeBounded;
+    }
+
+    /** Joins a group for a moment. */
+    void join(AppProcess process) throws Exception {
+        Permits group = process.tools.group(GROUP);
+        Optional<Lease> lease = tryAcquire(process, group, LONG);
+        if (lease.isPresent()) {
+            process.goesOnAfter(Duration.ofSeconds(2));
+            release(process, group, lease.get());
+        }
+    }
+
+    /** Keeps a short lease for a while: the leader's lock, for which all processes compete, or a membership. */
+    void keep(AppProcess process) throws Exception {
+        boolean leads = process.random.chance(0.5);
+        Permits permits = leads ? process.tools.lock(LEADER) : process.tools.group(GROUP);
+        Duration duration = Duration.ofSeconds(process.random.between(2, 6));
+        Optional<Lease> lease = tryAcquire(process, permits, duration);
+        if (lease.isPresent()) {
+            if (leads) {
+                requireOnlyHolder(process, LEADER, lease.get());
+            }
+            observe(process, lease.get().keep(), duration);
+            release(process, permits, lease.get());
+        }
+    }
+
+    /** Several threads take a lock of their process, and wait for it without a limit. A lost release or wake-up leaves them waiting. */
+    void crowd(AppProcess process) {
+        Permits lock = process.tools.lock(process.name);
+        process.inParallel(Collections.nCopies(process.random.between(2, 5), () -> {
+            try (Lease lease = lock.acquire(LONG)) {
+                requireOnlyHolder(process, process.name, lease);
+                process.goesOnAfter(Duration.ofMillis(300));
+            }
+        }));
+    }
+
+    private static Optional<Lease> tryAcquire(AppProcess process, Permits permits, Duration lease) throws Exception {
+        Duration wait = Duration.ofMillis(process.random.pick(List.of(0, 100, 3000)));
+        return process.attempt(() -> permits.tryAcquire(lease, wait)).flatMap(Function.identity());
+    }
+
+    private void requireOnlyHolder(AppProcess process, String lock, Lease lease) {
+        List<Lease> earlier = ofLocks.computeIfAbsent(lock, any -> new ArrayList<>());
+        for (Lease other : earlier) {
+            if (other.fencing() == lease.fencing()
+                    || (isTimeBounded && lease.isHeld() && (other.isHeld() || other.fencing() > lease.fencing()))) {
+                process.violated(Invariant.ONE_HOLDER, "gets the " + lease + " after another thread got the " + other);
+            }
+        }
+        earlier.add(lease);
+    }
+
+    /** A lease must not be lost if the client could have renewed it in the second half of its time. */
+    private void observe(AppProcess process, Lease lease, Duration duration) throws InterruptedException {
+        long began = process.now();
+        long end = began + process.random.between(0, 3 * duration.toNanos());
+        long couldRenewAt = Long.MIN_VALUE;
+        while (lease.isHeld() && process.now() < end && process.goesOnAfter(Duration.ofNanos(SAMPLE_NANOS))) {
+            couldRenewAt = lease.isHeld() && process.client.isServedAndIdle() ? process.now() : couldRenewAt;
+        }
+        if (!lease.isHeld()) {
+            process.world.note(Situation.KEPT_LEASE_LOST, process, "loses the " + lease);
+            if (isTimeBounded && couldRenewAt > process.now() - duration.toNanos() / 2) {
+                process.violated(
+                        Invariant.KEPT_LEASE_LASTS,
+                        "has lost a kept lease of " + duration.toSeconds() + " s. But "
+                                + (process.now() - couldRenewAt) / 1_000_000
+                                + " ms ago the cluster served it, and no renewal was under way");
+            }
+        } else if (process.now() - began > duration.toNanos() && process.client.lastFailureNanos() > began) {
+            process.world.situations().reached(Situation.KEPT_LEASE_SURVIVES);
+        }
+    }
+
+    /** Unless the Toolbox warns, the lease has ended when {@code close} returns. */
+    private static void release(AppProcess process, Permits permits, Lease lease) throws Exception {
+        int warnings = process.warnings();
+        lease.close();
+        if (process.warnings() > warnings) {
+            process.world.situations().reached(Situation.RELEASE_DELAYED);
+        } else if (process.attempt(permits::heldBy).orElse(List.of()).stream()
+                .anyMatch(holder -> holder.fencing() == lease.fencing())) {
+            process.violated(
+                    Invariant.RELEASED_IS_FREE,
+                    "has closed the " + lease + " without a warning, and the cluster still lists it");
+        }
+    }
+
+    /** The process has closed all of its leases, and has given up all of its waits. */
+    static void requireAllFree(AppProcess process) throws Exception {
+        Permits group = process.tools.group(GROUP);
+        for (int calls = 1; process.insist(group::holders).contains(process.name); calls++) {
+            if (calls == CALLS_TO_RELEASE) {
+                process.violated(
+                        Invariant.RELEASED_IS_FREE,
+                        "has released everything, and is still a holder " + calls + " calls later");
+                return;
+            }
+            process.pauseUntil(process.deadline(Duration.ofMillis(500)));
+        }
+    }
+}

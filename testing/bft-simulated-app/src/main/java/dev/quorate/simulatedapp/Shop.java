@@ -1,0 +1,213 @@
+package dev.quorate.simulatedapp;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.RemoteMethod;
+import dev.quorate.objects.tools.SharedMap;
+import dev.quorate.objects.tools.Toolbox;
+import dev.quorate.objects.tools.ToolboxRules;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.PlannedChange;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.client.Application;
+import dev.quorate.simulator.node.client.SimClient;
+import dev.quorate.simulator.situation.Situation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The application of {@code simulate --application}. Each correct client runs servers and short jobs, which share its key. While the faults
+ * last, a server may crash or close at any time, and another takes its place.
+ */
+public final class Shop implements Application {
+    private static final long SECOND = 1_000_000_000;
+
+    /** Time for a few leases to run out. */
+    private static final long FAULT_PHASE_NANOS = 10 * SECOND;
+
+    private static final int MOST_KEYS = 2;
+
+    private final RemoteMethod visit = RemoteMethod.of(Ledger.class).stream()
+            .filter(method -> method.method().getName().equals("visit"))
+            .findFirst()
+            .orElseThrow();
+
+    /** The operations that processes have passed to {@code read}. Looked up only. */
+    private final Set<Bytes> reads = new HashSet<>();
+
+    private final List<AppProcess> processes = new ArrayList<>();
+
+    // Of the present run.
+    private World world;
+    private long faultPhaseNanos;
+    private Orders orders;
+    private Holders holders;
+
+    @Override
+    public ReplicatedService newService() {
+        return Toolbox.service(ToolboxRules.forNewCluster()).and(Ledger.class, Ledger.Book::new);
+    }
+
+    @Override
+    public Bytes nextOperation(Randomness random) {
+        return Bytes.wrap(visit.encode(new Object[0]));
+    }
+
+    @Override
+    public boolean isRead(Bytes operation) {
+        return reads.contains(operation);
+    }
+
+    /** Adds outages of about a lease's length, and often room for more sessions. */
+    @Override
+    public RunPlan extend(Seed seed, RunPlan plan) {
+        Randomness random = seed.stream("swarm: application");
+        List<Fault> faults = new ArrayList<>(plan.faults());
+        for (int key = 0; key < Math.min(MOST_KEYS, plan.activeClients()); key++) {
+            faults.add(new Fault(
+                    faults.stream().mapToInt(Fault::index).max().orElse(-1) + 1,
+                    random.pick(List.of(Fault.Kind.PARTITION, Fault.Kind.HOLD, Fault.Kind.MUTE, Fault.Kind.DEAFEN)),
+                    random.between(SECOND, FAULT_PHASE_NANOS - 3 * SECOND),
+                    random.between(SECOND, 4 * SECOND),
+                    List.of(new Peer.OfClient(new ClientId(key))),
+                    0));
+        }
+        return plan.with(draft -> {
+            draft.faults = faults;
+            draft.faultPhaseNanos = Math.max(plan.faultPhaseNanos(), FAULT_PHASE_NANOS);
+            draft.limits = plan.limits()
+                    .with(
+                            Limit.SESSIONS_PER_CLIENT,
+                            plan.limits().get(Limit.SESSIONS_PER_CLIENT) + random.between(0, 2));
+        });
+    }
+
+    @Override
+    public void start(World of, RunPlan plan, List<SimClient> clients) {
+        world = of;
+        faultPhaseNanos = plan.faultPhaseNanos();
+        orders = new Orders();
+        holders = new Holders(isTimeBounded(plan));
+        Randomness random = world.seed().stream("application");
+        for (SimClient machine : clients.subList(0, Math.min(MOST_KEYS, clients.size()))) {
+            for (int servers = random.between(1, 2); servers > 0; servers--) {
+                launch(random.between(0, SECOND), machine, process -> startServer(process, machine));
+            }
+            for (int jobs = random.between(0, 8); jobs > 0; jobs--) {
+                launch(random.between(0, faultPhaseNanos), machine, process -> process.run(() -> orders.book(process)));
+            }
+        }
+    }
+
+    /** The exceptions of docs/guides/toolbox.md: a liar in MinBFT, and a smaller cluster with too many wrong clocks. */
+    private static boolean isTimeBounded(RunPlan plan) {
+        boolean mayRunMinBft = plan.protocol() == Protocol.MINBFT
+                || plan.changes().stream().anyMatch(change -> change.has(PlannedChange.Kind.PROTOCOL));
+        boolean hasLiar =
+                plan.faulty().stream().anyMatch(replica -> replica.nature().lies());
+        boolean hasWrongClock = plan.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WRONG_CLOCK);
+        return !(mayRunMinBft && hasLiar) && !(hasWrongClock && !plan.changes().isEmpty());
+    }
+
+    private void launch(long atNanos, SimClient machine, Consumer<AppProcess> start) {
+        if (atNanos < faultPhaseNanos) {
+            world.scheduler().at(atNanos, () -> {
+                AppProcess process = new AppProcess(world, machine, processes.size(), faultPhaseNanos, reads::add);
+                processes.add(process);
+                start.accept(process);
+            });
+        }
+    }
+
+    private void startServer(AppProcess process, SimClient machine) {
+        process.run(() -> serve(process));
+        long endNanos = world.now() + process.random.between(0, 3 * FAULT_PHASE_NANOS);
+        if (endNanos < faultPhaseNanos) {
+            process.later(endNanos - world.now(), () -> interrupt(process));
+            launch(endNanos + process.random.between(0, SECOND), machine, next -> startServer(next, machine));
+        }
+    }
+
+    private void interrupt(AppProcess process) {
+        if (process.random.chance(0.5)) {
+            world.note(Situation.PROCESS_CRASHES, process, "crashes");
+            process.kill();
+        } else {
+            world.note(Situation.PROCESS_CLOSES, process, "closes its client");
+            var unused = process.thread(process.client::close);
+        }
+    }
+
+    private void serve(AppProcess process) throws Exception {
+        List<Fibers.Body> threads = new ArrayList<>(process.random.some(
+                List.of(
+                        repeated(process, 2, () -> holders.join(process)),
+                        repeated(process, 8, () -> holders.crowd(process)),
+                        repeated(process, 6, () -> awaitNews(process)),
+                        repeated(process, 30, () -> overload(process))),
+                0.6));
+        threads.add(repeated(process, 2, () -> orders.book(process)));
+        threads.add(repeated(process, 1, () -> holders.keep(process)));
+        process.inParallel(threads);
+        Holders.requireAllFree(process);
+    }
+
+    private static Fibers.Body repeated(AppProcess process, int longestPauseSeconds, Fibers.Body step) {
+        return () -> {
+            while (process.goesOnAfter(Duration.ofSeconds(longestPauseSeconds))) {
+                step.run();
+            }
+        };
+    }
+
+    /** One thread writes a new key, and two wait for it. A watch that misses the change leaves them waiting. */
+    private static void awaitNews(AppProcess process) {
+        SharedMap<Long> news = process.tools.map("news", Long.class);
+        long value = process.random.nextLong();
+        String key = Long.toHexString(value);
+        Fibers.Body reader = () -> {
+            process.goesOnAfter(Duration.ofMillis(500));
+            Optional<Long> told = news.awaitChange(key, 0, Duration.ofHours(1)).map(SharedMap.Versioned::value);
+            if (!told.equals(Optional.of(value))) {
+                process.violated(Invariant.TRUE_WATCHES, "waits for " + value + ", and is told " + told);
+            }
+        };
+        process.inParallel(List.of(reader, reader, () -> {
+            process.goesOnAfter(Duration.ofSeconds(1));
+            process.insist(() -> news.put(key, value));
+        }));
+    }
+
+    /** Offers more calls than the client takes. */
+    private static void overload(AppProcess process) {
+        Ledger ledger = ObjectClient.of(Ledger.class, process.client);
+        int calls = 66 * process.client.cluster().limits().get(Limit.REQUESTS_PER_SESSION);
+        process.await(
+                CompletableFuture.allOf(
+                        Stream.generate(ledger::visit).limit(calls).toArray(CompletableFuture<?>[]::new)),
+                Long.MAX_VALUE);
+    }
+
+    @Override
+    public void stop() {
+        processes.forEach(AppProcess::kill);
+        processes.clear();
+        reads.clear();
+    }
+}

@@ -1,0 +1,40 @@
+package dev.quorate.simulatedapp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Protocol;
+import dev.quorate.simulator.Reduction;
+import dev.quorate.simulator.Simulation;
+import dev.quorate.simulator.SimulationResult;
+import dev.quorate.simulator.node.client.Application;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ShopTest {
+    private static Simulation simulation(Protocol protocol) {
+        return Simulation.ofApplication(Application.find().orElseThrow()).protocol(protocol);
+    }
+
+    /** Its processes have threads of their own. */
+    @Test
+    void aSeedRepeatsExactly() {
+        Simulation simulation = simulation(Protocol.MINBFT)
+                .replicas(3)
+                .mild()
+                .reduced(Reduction.NONE.withClients(1).withByzantineClients(0).withOperations(1));
+        SimulationResult first = simulation.run(1);
+
+        first.requireHolds();
+        assertThat(first.coverage().of("invocation completes: OK")).isGreaterThan(20);
+        assertThat(simulation.run(1).digest()).isEqualTo(first.digest());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void seedsHold(Protocol protocol) {
+        simulation(protocol).requireHolds(10);
+    }
+}
