@@ -94,7 +94,8 @@ final class Replay {
     void refuse(BiPredicate<ClientId, SequenceNumber> requests) {
         service.refuse(requests);
         parts.execution.refuse((request, at) -> {
-            boolean isRefused = requests.test(request.client(), at);
+            // A session that stayed open could evict another one, whose calls were acknowledged.
+            boolean isRefused = request.kind() != Request.Kind.CLOSE && requests.test(request.client(), at);
             if (isRefused) {
                 refused.add(named(request, at));
             }

@@ -101,6 +101,23 @@ class RecoveryTermsTest {
                 .contains("a call of third", "All calls up to position 2 stay");
     }
 
+    @Test
+    @Tag("long")
+    void theEndOfASessionIsNoCall() throws Exception {
+        try (TestCluster cluster = cluster().replicas(1).open()) {
+            try (BftClient brief = cluster.connect(0)) {
+                Notebook.call(brief, "first").get();
+            }
+            cluster.await(
+                    "the end of the session",
+                    () -> cluster.replica(0).status().executed().value() == 2);
+            callThriceAndKill(cluster);
+        }
+
+        assertThat(Notebook.run(2, "recover", folder(), backup(), "--refuse", "0@2"))
+                .contains("hits no call");
+    }
+
     /** Returns the folder of the second administrator. */
     private Path stoppedWithTwoParties() throws Exception {
         try (TestCluster cluster = cluster().replicas(1).open()) {
