@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -78,6 +79,11 @@ final class Run {
 
     /** Runs to the end, or to the first violation. */
     void execute(boolean probesHealth) {
+        execute(probesHealth, (faults, time) -> true);
+    }
+
+    /** @param operators act at the end of the fault phase, and return whether the cluster goes on */
+    void execute(boolean probesHealth, BiPredicate<FaultInjector, Stepper> operators) {
         HealthProbes probes = new HealthProbes(world, plan, cluster, injector);
         if (probesHealth) {
             probes.start();
@@ -87,6 +93,9 @@ final class Run {
         cluster.start();
         backups.ifPresent(it -> it.runUnderFaults(plan.faultPhaseNanos()));
         runUntil(plan.faultPhaseNanos());
+        if (!operators.test(injector, this::runUntil)) {
+            return;
+        }
         heal();
         long patience = excuse().isPresent() ? EXCUSED_NANOS : patience();
         boolean served = clientsAreServed(patience) || (cluster.dismissStrandedClients() && clientsAreServed(patience));

@@ -27,6 +27,8 @@ import dev.quorate.simulator.fault.SlowdownRuns;
 import dev.quorate.simulator.fault.Strategies;
 import dev.quorate.simulator.fault.Swarm;
 import dev.quorate.simulator.fault.Upgrades;
+import dev.quorate.simulator.incident.FlawedCode;
+import dev.quorate.simulator.incident.Incident;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
@@ -78,6 +80,7 @@ public final class Simulation {
     private boolean onMap;
     private boolean watches;
     private boolean slowdowns;
+    private boolean operators;
     private String signatureScheme = SimulatedSignatures.NAME;
     private Reduction reduction = Reduction.NONE;
     private CoreFactory cores = CoreFactory.PRODUCTION;
@@ -215,6 +218,20 @@ public final class Simulation {
         return this;
     }
 
+    /**
+     * Has a call halt or split the replicas in every run, and not only in some. Their operators then restart, recover or restore the
+     * cluster. Such a run has no changes of the configuration, strategies, slowdowns or watches.
+     *
+     * @throws IllegalStateException unless this simulation comes from {@link #ofRegisters}
+     */
+    public Simulation withOperators() {
+        if (!isCommand) {
+            throw new IllegalStateException("withOperators is for ofRegisters, whose service gets a flaw");
+        }
+        this.operators = true;
+        return this;
+    }
+
     /** The signature scheme: {@link SimulatedSignatures} unless said otherwise, which is far faster than a real one. */
     public Simulation signatures(String scheme) {
         this.signatureScheme = scheme;
@@ -247,6 +264,25 @@ public final class Simulation {
 
     /** The plan of the run of a seed. */
     public RunPlan plan(long seed) {
+        return reduction.apply(incident(seed)
+                .map(incident -> planWith(incident, new Seed(seed)))
+                .orElseGet(() -> usualPlan(seed)));
+    }
+
+    /** Empty unless the run has operators. They replace no run of another kind that was asked for. */
+    private Optional<Incident> incident(long seed) {
+        boolean isOrdinary = isCommand && !mild && !onMap;
+        return operators || (isOrdinary && Incident.isDrawn(new Seed(seed), usualPlan(seed)))
+                ? Optional.of(Incident.draw(new Seed(seed), firstVersions(new Seed(seed))))
+                : Optional.empty();
+    }
+
+    private RunPlan planWith(Incident incident, Seed seed) {
+        RunPlan plan = incident.adapt(Swarm.plan(seed, protocol, signatureScheme, replicas, false));
+        return MapRuns.add(seed, mild ? plan : Hardships.add(seed, plan, false), false, mild, false);
+    }
+
+    private RunPlan usualPlan(long seed) {
         RunPlan plan = Swarm.plan(new Seed(seed), protocol, signatureScheme, replicas, manyChanges);
         if (slowdowns || (!mild && SlowdownRuns.isDrawn(new Seed(seed), plan))) {
             plan = SlowdownRuns.add(new Seed(seed), plan);
@@ -262,14 +298,22 @@ public final class Simulation {
         boolean hasMap = isCommand
                 ? onMap || (!mild && MapRuns.isDrawn(new Seed(seed), plan))
                 : services.get() instanceof MapService;
-        return reduction.apply(hasMap ? MapRuns.add(new Seed(seed), plan, isCommand, mild, watches) : plan);
+        return hasMap ? MapRuns.add(new Seed(seed), plan, isCommand, mild, watches) : plan;
     }
 
     /** Runs one seed. */
     public SimulationResult run(long seed) {
         RunPlan plan = plan(seed);
         Keyring keyring = new Keyring(cores, new Seed(seed), SignatureScheme.named(signatureScheme));
-        World world = world(new Seed(seed), plan, keyring);
+        Optional<Incident> incident = incident(seed);
+        if (incident.isPresent()) {
+            FlawedCode code = new FlawedCode(incident.get());
+            World world = world(new Seed(seed), plan, keyring, code::deployed);
+            observer.accept(world);
+            new IncidentRun(world, keyring, plan, incident.get(), code).execute(!mild);
+            return result(world, plan, List.of());
+        }
+        World world = world(new Seed(seed), plan, keyring, new RunServices(services, plan)::forReplica);
         List<Checker> checkers = checkers(world, plan);
         checkers.forEach(world::check);
         observer.accept(world);
@@ -310,7 +354,7 @@ public final class Simulation {
         return this;
     }
 
-    private World world(Seed seed, RunPlan plan, Keyring keyring) {
+    private World world(Seed seed, RunPlan plan, Keyring keyring, Supplier<ReplicatedService> deployed) {
         int atFirst = plan.clients().size()
                 + plan.byzantineClients()
                 + (plan.changes().isEmpty() ? 0 : 1);
@@ -334,13 +378,7 @@ public final class Simulation {
                 all.config().toBuilder().clients(admitted).build().withVersions(versions),
                 all.replicas(),
                 all.clients());
-        return new World(
-                seed,
-                members,
-                plan.timing(),
-                keyring,
-                new RunServices(services, plan)::forReplica,
-                new Journal(KEPT_EVENTS));
+        return new World(seed, members, plan.timing(), keyring, deployed, new Journal(KEPT_EVENTS));
     }
 
     /** Not in runs with strategies: one more client might replace their faulty primary by chance. */
@@ -444,6 +482,9 @@ public final class Simulation {
         }
         if (mild) {
             command.append(" --mild");
+        }
+        if (operators) {
+            command.append(" --operators");
         }
         if (slowdowns) {
             command.append(" --slowdowns");

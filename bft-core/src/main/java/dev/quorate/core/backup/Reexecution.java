@@ -45,6 +45,9 @@ import java.util.function.Consumer;
  * deletes the temporary store. For one thread, except {@link #runningCall}.
  */
 public final class Reexecution implements Closeable {
+    /** The directory of the temporary store, in the cluster's folder. */
+    public static final String SCRATCH = "store-of-recovery";
+
     /** How much of a map is copied in one step, in the units of {@link NodeImport#cost}. */
     private static final int STEP = 8 << 20;
 
@@ -77,7 +80,7 @@ public final class Reexecution implements Closeable {
         this.progress = progress;
         this.replay = new Replay(backups, service);
         this.temporary = new SeededStore(
-                folder.path().resolve("store-of-recovery"),
+                folder.path().resolve(SCRATCH),
                 new StoreOwner(backups.config().clusterId(), new ReplicaId(0)),
                 backups.machine());
     }

@@ -5,6 +5,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.legacy.DraftFiles;
 import dev.quorate.core.map.MapStore;
+import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.usig.UsigProvider;
@@ -27,6 +28,11 @@ public interface Platform {
     default ReplicaCore core(
             ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
         return ReplicaCore.create(config, identity, service, usig);
+    }
+
+    /** The protocol of a replica that has carried out a decision. It takes the place of the one from {@link #core}. */
+    default ReplicaProtocol afterDecision(ReplicaProtocol vouching) {
+        return vouching;
     }
 
     /** The store of a service's map, on the engine that the replica's store has opened. */

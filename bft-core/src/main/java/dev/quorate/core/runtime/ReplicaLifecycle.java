@@ -293,7 +293,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
                 .filter(cell -> !store.isAmnesic() && cell.bindsIn(config().epoch()));
         if (decided.isPresent()) {
             log.info("{} has carried out the administrators' decision, and waits until a quorum has", core.id());
-            core = core.with(new DecidedEnd(config(), core.id(), core.sealer(), decided.get()));
+            core = core.with(platform.afterDecision(new DecidedEnd(config(), core.id(), core.sealer(), decided.get())));
         }
         current = new Current(membership, identity, core);
     }

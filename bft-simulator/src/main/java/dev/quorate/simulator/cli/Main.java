@@ -82,6 +82,11 @@ public final class Main implements Callable<Integer> {
     private boolean slowdowns;
 
     @Option(
+            names = "--operators",
+            description = "Have a call halt or split the replicas in every run, and their operators find the way out.")
+    private boolean operators;
+
+    @Option(
             names = "--signatures",
             paramLabel = "SCHEME",
             defaultValue = SimulatedSignatures.NAME,
@@ -189,6 +194,9 @@ public final class Main implements Callable<Integer> {
         }
         if (map) {
             simulation.onMap();
+        }
+        if (operators) {
+            simulation.withOperators();
         }
         if (slowdowns) {
             simulation.withSlowdowns();

@@ -11,6 +11,7 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
@@ -68,6 +69,11 @@ record SimPlatform(World world, SimReplica replica) implements Platform, Replica
                 new WatchedProtocol(core.protocol(), replica),
                 core.service(),
                 core.sealer());
+    }
+
+    @Override
+    public ReplicaProtocol afterDecision(ReplicaProtocol vouching) {
+        return new WatchedProtocol(vouching, replica);
     }
 
     @Override

@@ -102,6 +102,18 @@ public enum Situation {
     KEPT_LEASE_SURVIVES("kept lease outlasts failed calls"),
     KEPT_LEASE_LOST("kept lease is lost"),
 
+    // --- operators
+    CALL_HALTS("call halts the replicas"),
+    CALL_SPLITS("call splits the replicas"),
+    KEYED_CALL_REFUSED("decision refuses a call with a key"),
+    RESULTS_GIVEN_UP("decision gives up batches, and changes results"),
+    DECISION_REVOKES("decision revokes a client"),
+    CRASH_IN_DECISION("power fails while a decision is carried out"),
+    COMMAND_INTERRUPTED("operator's command is interrupted"),
+    LYING_BACKUP_NAMED("list of changes names a lying backup"),
+    STORE_SEEDED("replica gets a seeded store"),
+    CLUSTER_RESTORED("cluster is restored"),
+
     // --- clients
     REQUEST_SKIPPED("replica skips an ordered request that is not next in its session"),
     SESSION_EVICTED("client learns that its session was evicted"),

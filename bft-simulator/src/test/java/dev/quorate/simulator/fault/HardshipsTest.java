@@ -31,8 +31,6 @@ final class HardshipsTest {
             "only the transport cuts messages into pieces, and it is not simulated",
             Limit.QUOTA_MIB,
             "only a service reads it",
-            Limit.KEYED_CALL_MIB,
-            "only a service reads it",
             Limit.KEYED_CALL_SECONDS,
             "only a service reads it",
             Limit.MAX_CALL_READS,

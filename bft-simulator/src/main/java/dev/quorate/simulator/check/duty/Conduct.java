@@ -93,6 +93,9 @@ final class Conduct {
     }
 
     void applied(Effect effect) {
+        if (effect instanceof Effect.EndEpoch end) {
+            make(end.handover(), List.of(Statement.of(end.handover()))); // The driver sends it to whoever is behind.
+        }
         if (effect instanceof Effect.Broadcast broadcast) {
             sends(broadcast.message(), true);
         } else if (effect instanceof Effect.Send send) {

@@ -1,4 +1,4 @@
-package dev.quorate.simulator.restore;
+package dev.quorate.simulator.incident;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.simulator.crypto.SimulatedUsigs;

@@ -1,0 +1,154 @@
+package dev.quorate.simulator.incident;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.quorate.core.AgreedValues;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyedCalls;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.message.Result;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.SimService;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/**
+ * The program that all parties of a run with operators deploy: {@link SimService} on a map, with keys. A <em>booking</em> adds to a
+ * register, and returns how often its client has made it. One booking of one client meets the flaw.
+ */
+public final class FlawedCode {
+    static final String BOOKING = "book ";
+    static final String BAD_CALL = BOOKING + "too much";
+    static final String FIRST_RUN = "run 1,";
+    static final String HALT = "the flaw of this run";
+
+    private static final Bytes REGISTERS = Bytes.fromHex("00");
+    private static final Bytes STRAY = Bytes.fromHex("01");
+
+    private final boolean splits;
+    private long flawedUpTo = Long.MAX_VALUE;
+    private long firstStrike = Long.MAX_VALUE;
+    private int processes;
+
+    public FlawedCode(Incident incident) {
+        this.splits = incident.splits();
+    }
+
+    /** The service of a replica or of a command. */
+    public MapService deployed() {
+        return new Service(++processes, (client, at) -> false);
+    }
+
+    /** The service whose results the checkers expect. It neither halts nor splits. */
+    MapService reference(BiPredicate<ClientId, SequenceNumber> refused) {
+        return new Service(0, refused);
+    }
+
+    /** The calls after this position no longer meet the flaw. */
+    public void correctAfter(SequenceNumber position) {
+        flawedUpTo = position.value();
+    }
+
+    /** Whether some replica has met the flaw. */
+    public boolean hasStruck() {
+        return firstStrike < Long.MAX_VALUE;
+    }
+
+    boolean hasSplit(SequenceNumber at) {
+        return splits && at.value() >= firstStrike;
+    }
+
+    static boolean isBad(Operation operation) {
+        return operation.client().equals(Incident.CULPRIT)
+                && KeyedCalls.withoutKey(operation).asString().equals(BAD_CALL);
+    }
+
+    private static Bytes bytes(String text) {
+        return Bytes.wrap(text.getBytes(US_ASCII));
+    }
+
+    private static SimService registersIn(StateMap state) throws IOException {
+        SimService registers = new SimService();
+        Optional<Bytes> stored = state.get(REGISTERS);
+        if (stored.isPresent()) {
+            registers.restore(
+                    new SnapshotReader(new ByteArrayInputStream(stored.get().unsafeArray()), 0));
+        }
+        return registers;
+    }
+
+    private static byte[] onRegisters(Operation operation, StateMap state) throws IOException {
+        SimService registers = registersIn(state);
+        byte[] result = registers.execute(operation);
+        ByteArrayOutputStream after = new ByteArrayOutputStream();
+        try (SnapshotWriter out = new SnapshotWriter(after, 0)) {
+            registers.snapshot(out);
+        }
+        state.put(REGISTERS, Bytes.wrap(after.toByteArray()));
+        return result;
+    }
+
+    private final class Service extends MapService {
+        private final KeyedCalls keyed = new KeyedCalls(this, Bytes.fromHex("ff"));
+
+        /** 0 for the reference. */
+        private final int process;
+
+        private final BiPredicate<ClientId, SequenceNumber> refused;
+
+        Service(int process, BiPredicate<ClientId, SequenceNumber> refused) {
+            this.process = process;
+            this.refused = refused;
+        }
+
+        @Override
+        public byte[] execute(Operation operation) throws Exception {
+            return keyed.execute(operation, super::execute);
+        }
+
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) throws Exception {
+            if (refused.test(operation.client(), operation.sequenceNumber())) {
+                throw new OperationRefusedException(
+                        Result.refusedByDecision(operation.rules().maxResultBytes())
+                                .value()
+                                .toArray());
+            }
+            return operation.asString().startsWith(BOOKING) ? book(operation, state) : onRegisters(operation, state);
+        }
+
+        private byte[] book(Operation operation, StateMap state) throws IOException {
+            SequenceNumber at = operation.sequenceNumber();
+            boolean isFlawed = isBad(operation) && at.value() <= flawedUpTo;
+            if (isFlawed && process > 0) {
+                firstStrike = Math.min(firstStrike, at.value());
+                if (!splits) {
+                    throw new StackOverflowError(HALT);
+                }
+                state.put(STRAY, bytes("process " + process));
+            }
+            Bytes booking = bytes(operation.client() + operation.asString());
+            int runs = 1 + state.get(booking).map(Bytes::length).orElse(0);
+            state.put(booking, Bytes.wrap(new byte[runs]));
+            Bytes addition = bytes(isFlawed && splits ? "add x 1000" : "add x 10");
+            AgreedValues agreed = new AgreedValues(operation.time(), Bytes.EMPTY, Bytes.EMPTY);
+            byte[] sum = onRegisters(new Operation(operation.client(), at, addition, agreed, 0), state);
+            return ("run " + runs + ", x " + new String(sum, US_ASCII)).getBytes(US_ASCII);
+        }
+
+        @Override
+        protected ReadResult read(Operation operation, StateMap state) throws IOException {
+            return registersIn(state).read(operation);
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package dev.quorate.simulator.incident;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Decision;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.service.ServiceRunner;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.simulator.check.AcknowledgedSurvivesChecker;
+import dev.quorate.simulator.check.AgreementChecker;
+import dev.quorate.simulator.check.Checker;
+import dev.quorate.simulator.check.ExactlyOnceChecker;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Invariants;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.ReplayChecker;
+import dev.quorate.simulator.check.ServiceWords;
+import dev.quorate.simulator.check.ValidityChecker;
+import dev.quorate.simulator.check.Violation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Has the usual checkers judge a run whose history is revised. The checkers of the history then start over: they see the revised batches,
+ * and all that clients were told, except for the results that were listed as changed. So any other change is a violation.
+ */
+public final class RevisedHistory implements Checker {
+    private final FlawedCode code;
+    private final ClusterConfig config;
+    private final Set<ClientId> clients;
+    private final List<Checker> ofProtocol;
+    private final List<Observation> calls = new ArrayList<>();
+    private final NavigableMap<SequenceNumber, Observation.Executed> batches = new TreeMap<>();
+
+    /** The earlier results at the listed positions. Their replies may still be on their way. Looked up only. */
+    private final Map<RequestId, Result> withdrawn = new HashMap<>();
+
+    /** For each client, the last ticket before the revision. No list covers fast reads. */
+    private final Map<ClientId, Long> lastTickets = new TreeMap<>();
+
+    /** The replicas that have carried out the decision, and have not left its epoch. */
+    private final Set<ReplicaId> vouching = new TreeSet<>();
+
+    private List<Checker> ofHistory;
+    private ReplayChecker replay;
+    private BookingsChecker bookings;
+    private Optional<Decision> decision = Optional.empty();
+    private boolean isRemedied;
+
+    /** @param clients the correct ones */
+    public RevisedHistory(FlawedCode code, ClusterConfig config, Set<ClientId> clients) {
+        this.code = code;
+        this.config = config;
+        this.clients = clients;
+        this.ofProtocol = Invariants.of(config, clients).stream()
+                .filter(checker -> !judgesHistory(checker))
+                .toList();
+        startOver(Revision.NONE);
+    }
+
+    private static boolean judgesHistory(Checker checker) {
+        return checker instanceof AgreementChecker
+                || checker instanceof ValidityChecker
+                || checker instanceof ExactlyOnceChecker
+                || checker instanceof AcknowledgedSurvivesChecker;
+    }
+
+    private void startOver(Revision revision) {
+        replay = new ReplayChecker(() -> code.reference(revision::refuses), config.limits(), ServiceWords.BYTES);
+        bookings = new BookingsChecker();
+        ofHistory = Stream.concat(
+                        Invariants.of(config, clients).stream().filter(RevisedHistory::judgesHistory),
+                        Stream.of(bookings, replay))
+                .toList();
+    }
+
+    @Override
+    public Optional<Violation> observe(Observation observation) {
+        if (!isRemedied && showsTheFlaw(observation)) {
+            return Optional.empty();
+        }
+        record(observation);
+        Optional<Violation> breach = show(ofProtocol, observation);
+        return judgeVouching(observation, breach).or(() -> showHistory(observation));
+    }
+
+    private boolean showsTheFlaw(Observation observation) {
+        return (observation instanceof Observation.ReplicaHalted halted
+                        && halted.reason().contains(FlawedCode.HALT))
+                || (observation instanceof Observation.CheckpointTaken taken && code.hasSplit(taken.sequenceNumber()));
+    }
+
+    private void record(Observation observation) {
+        if (observation instanceof Observation.Executed batch) {
+            batches.putIfAbsent(batch.sequenceNumber(), batch);
+        } else if (isRequest(observation)
+                || observation instanceof Observation.Invoked
+                || observation instanceof Observation.Completed) {
+            calls.add(observation);
+        }
+        if (!isRemedied && observation instanceof Observation.Invoked call) {
+            lastTickets.merge(call.client(), call.ticket(), Math::max);
+        }
+    }
+
+    private static boolean isRequest(Observation observation) {
+        return observation instanceof Observation.Submitted || observation instanceof Observation.SubmittedToReplicas;
+    }
+
+    /**
+     * A replica that is bound to a decision has no view and no window, and its CHECKPOINT rests on the store's cell instead of a record.
+     * In place of the duties about these, it may say nothing but that CHECKPOINT.
+     */
+    private Optional<Violation> judgeVouching(Observation observation, Optional<Violation> breach) {
+        if (observation instanceof Observation.Began began
+                && decision.filter(decided ->
+                                decided.end().isAfter(began.config().epoch().begin()))
+                        .isPresent()) {
+            vouching.add(began.replica());
+            return except(breach, Invariant.RESTARTS, Invariant.VIEWS_RISE);
+        } else if (observation instanceof Observation.StatusSampled status && vouching.contains(status.replica())) {
+            return except(breach, Invariant.BOUNDED_MEMORY);
+        } else if (observation instanceof Observation.Began began) {
+            vouching.remove(began.replica());
+        } else if (observation instanceof Observation.Said said
+                && vouching.contains(said.replica())
+                && !(said.message().message() instanceof Handover)) {
+            return said.message().message() instanceof Checkpoint own
+                            && own.root().equals(decision.orElseThrow().state())
+                    ? except(breach, Invariant.DURABLE_FIRST)
+                    : Optional.of(Invariant.EPOCHS.violated(
+                            said.replica() + " has carried out a decision, and says " + said.message()));
+        }
+        return breach;
+    }
+
+    private static Optional<Violation> except(Optional<Violation> breach, Invariant... lifted) {
+        return breach.filter(found -> Stream.of(lifted).map(Invariant::label).noneMatch(found.invariant()::equals));
+    }
+
+    private Optional<Violation> showHistory(Observation observation) {
+        boolean isVoid = isRemedied
+                && observation instanceof Observation.Completed done
+                && done.request()
+                        .map(request -> done.result().equals(withdrawn.get(request)))
+                        .orElseGet(() -> done.ticket() <= lastTickets.getOrDefault(done.client(), 0L));
+        return isVoid ? Optional.empty() : show(ofHistory, observation);
+    }
+
+    private static Optional<Violation> show(List<Checker> checkers, Observation observation) {
+        Optional<Violation> first = Optional.empty();
+        for (Checker checker : checkers) {
+            Optional<Violation> found = checker.observe(observation);
+            first = first.isPresent() ? first : found;
+        }
+        return first;
+    }
+
+    /** Judges the results so far, with the code as it is now. */
+    public Optional<Violation> judgeResults() {
+        return replay.finish();
+    }
+
+    /** From now on the flaw must not show any more. {@code decided} is empty after a restore. */
+    public Optional<Violation> revise(Revision revision, Optional<Decision> decided) {
+        isRemedied = true;
+        decision = decided;
+        for (Observation.Executed batch : batches.values()) {
+            if (revision.changes().contains(batch.sequenceNumber().value())) {
+                for (int i = 0; i < batch.results().size(); i++) {
+                    withdrawn.put(batch.requests().get(i), batch.results().get(i));
+                }
+            }
+        }
+        batches.tailMap(revision.checkpoint(), false).clear();
+        revision.batches().forEach(batch -> batches.put(batch.sequenceNumber(), batch));
+        startOver(revision);
+        List<Observation> again =
+                new ArrayList<>(calls.stream().filter(RevisedHistory::isRequest).toList());
+        batches.values()
+                .forEach(batch -> again.add(new Observation.Executed(
+                        batch.atNanos(),
+                        Workstation.EXECUTOR,
+                        batch.sequenceNumber(),
+                        batch.requests(),
+                        batch.operations(),
+                        batch.given(),
+                        batch.results())));
+        calls.stream().filter(call -> !isRequest(call)).forEach(again::add);
+        again.add(new Observation.Restarted(
+                0, Workstation.EXECUTOR, true)); // Only the replicas count as having got that far.
+        return again.stream()
+                .flatMap(observation -> showHistory(observation).stream())
+                .findFirst()
+                .or(this::judgeResults)
+                .map(found -> new Violation(
+                        found.invariant(),
+                        "After the operators' replay, which lists changes at [" + revision.changes() + "]: "
+                                + found.explanation()));
+    }
+
+    /** The checkers of a cluster that was restored from the revised history. */
+    public List<Checker> checkersOf(ClusterConfig restored) {
+        List<Checker> checkers = new ArrayList<>(Invariants.of(restored, clients));
+        checkers.add(bookings);
+        checkers.add(new ReplayChecker(this::afterAllBatches, restored.limits(), ServiceWords.BYTES));
+        return checkers;
+    }
+
+    private ReplicatedService afterAllBatches() {
+        ReplicatedService service = code.reference(Revision.NONE::refuses);
+        ServiceRunner runner = new ServiceRunner(service, config);
+        batches.forEach(
+                (at, batch) -> runner.execute(new Effect.Execute(at, batch.given(), OptionalInt.empty()), early -> {}));
+        return service;
+    }
+
+    @Override
+    public Optional<Violation> finish() {
+        return Stream.concat(ofProtocol.stream(), ofHistory.stream())
+                .flatMap(checker -> checker.finish().stream())
+                .findFirst();
+    }
+}

@@ -1,0 +1,31 @@
+package dev.quorate.simulator.incident;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Decision;
+import dev.quorate.core.NumberRanges;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.simulator.check.Observation;
+import java.util.List;
+
+/**
+ * How a recovery or a restore has rewritten the end of the history.
+ *
+ * @param checkpoint the history stays as it was up to here
+ * @param batches what was executed after that, without results
+ * @param changes the positions that were listed as changed
+ */
+public record Revision(
+        SequenceNumber checkpoint, List<Observation.Executed> batches, Decision.Terms terms, NumberRanges changes) {
+    static final Revision NONE = new Revision(SequenceNumber.ZERO, List.of(), Decision.Terms.NONE, NumberRanges.NONE);
+
+    boolean refuses(ClientId client, SequenceNumber at) {
+        boolean isReplayed =
+                batches.stream().anyMatch(batch -> batch.sequenceNumber().equals(at));
+        return isReplayed
+                && (terms.upTo().filter(at::isAfter).isPresent()
+                        || terms.refusals().stream()
+                                .anyMatch(calls -> calls.client().equals(client)
+                                        && calls.from() <= at.value()
+                                        && at.value() <= calls.to()));
+    }
+}

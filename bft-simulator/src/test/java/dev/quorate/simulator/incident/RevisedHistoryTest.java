@@ -1,0 +1,71 @@
+package dev.quorate.simulator.incident;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Decision;
+import dev.quorate.core.Limits;
+import dev.quorate.core.NumberRanges;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.OperationsDigest;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.crypto.SimulatedSignatures;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.node.Members;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class RevisedHistoryTest {
+    private static final ClientId CLIENT = new ClientId(0);
+    private static final RequestId REQUEST = new RequestId(CLIENT, 1, 1);
+    private static final SequenceNumber AT = new SequenceNumber(1);
+    private static final Bytes CALL = Bytes.wrap("put x 1".getBytes(US_ASCII));
+    private static final Result TOLD = Result.ok(Bytes.wrap("ok".getBytes(US_ASCII)));
+
+    private static Observation.Executed batch(List<Result> results) {
+        List<Operation> given = List.of(new Operation(CLIENT, AT, CALL));
+        return new Observation.Executed(
+                0, new ReplicaId(1), AT, List.of(REQUEST), OperationsDigest.of(given), given, results);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1,", "false, 1,", "true, 2, linearizability", "false, 2, acknowledged-survives"})
+    void anAcknowledgedCallMayBeRefusedOrDroppedOnlyIfItIsListed(boolean isRefused, String listed, String violated) {
+        ClusterConfig config = Members.create(
+                        new Seed(0), Protocol.PBFT, SimulatedSignatures.NAME, 4, 1, Limits.defaults())
+                .config();
+        RevisedHistory history =
+                new RevisedHistory(new FlawedCode(Incident.draw(new Seed(0), Versions.FIRST)), config, Set.of(CLIENT));
+        for (Observation step : List.of(
+                new Observation.Invoked(0, CLIENT, 1, 1, CALL),
+                new Observation.Submitted(0, REQUEST, CALL),
+                batch(List.of(TOLD)),
+                new Observation.Completed(0, CLIENT, 1, 1, TOLD, Optional.of(REQUEST)))) {
+            assertThat(history.observe(step)).isEmpty();
+        }
+        Decision.Terms terms = new Decision.Terms(List.of(), NumberRanges.NONE, Optional.of(SequenceNumber.ZERO));
+
+        Optional<Violation> found = history.revise(
+                new Revision(
+                        SequenceNumber.ZERO,
+                        isRefused ? List.of(batch(List.of())) : List.of(),
+                        terms,
+                        NumberRanges.parse(listed)),
+                Optional.empty());
+
+        assertThat(found.map(Violation::invariant)).isEqualTo(Optional.ofNullable(violated));
+    }
+}
