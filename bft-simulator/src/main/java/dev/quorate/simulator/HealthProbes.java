@@ -1,7 +1,9 @@
 package dev.quorate.simulator;
 
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
 import dev.quorate.simulator.check.HealthChecker;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
@@ -42,7 +44,7 @@ final class HealthProbes {
     void start() {
         // Arrivals count, not the sender's state: a link may hold frames back for long, and a liar may send anything.
         world.journal().listen(event -> {
-            if (event instanceof SimEvent.Delivered frame) {
+            if (event instanceof SimEvent.Delivered frame && !isCrossCheck(frame)) {
                 heard(frame.from(), frame.to());
             }
         });
@@ -57,6 +59,12 @@ final class HealthProbes {
             }
         });
         probe();
+    }
+
+    /** A CROSS-CHECK does not show that its sender works. */
+    private static boolean isCrossCheck(SimEvent.Delivered frame) {
+        return frame.validation() instanceof Validation.Accepted accepted
+                && accepted.message().message() instanceof CrossCheck;
     }
 
     private void heard(Peer from, Peer to) {

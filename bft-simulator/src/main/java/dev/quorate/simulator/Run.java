@@ -112,11 +112,17 @@ final class Run {
             complain(() -> "watchers were not told in the end what these replicas have executed: " + standings());
         } else if (!replicasCatchUpAfterBackups()) {
             complain(this::uneven);
-        } else if (plan.hasStrategies() || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
+        } else if (plan.hasStrategies()
+                || SpentBudgets.isIn(plan)
+                || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
             cluster.stopLiars();
             injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
             new Quiet(world, cluster).run(this::runUntil).ifPresent(this::complain);
+            if (SpentBudgets.isIn(plan) && !outlastsSpentBudgets(patience)) {
+                complain(this::unfinished);
+            }
         }
+
         // If an epoch has just begun, or all have just restarted, no replica shows yet how far it had got.
         runUntil(world.now() + CATCH_UP_NANOS, () -> core().stream().anyMatch(this::isBack));
         sampleAll();
@@ -125,8 +131,14 @@ final class Run {
         if (probesHealth
                 && world.violation().isEmpty()
                 && exceededModel().or(this::excuse).isEmpty()) {
+            new Absentees(world, plan, cluster).run(this::runUntil).ifPresent(world::violated);
             probes.runOutage(this::runUntil).ifPresent(world::violated);
         }
+    }
+
+    private boolean outlastsSpentBudgets(long patience) {
+        new SpentBudgets(world, cluster, injector).run(this::runUntil).ifPresent(this::complain);
+        return clientsFinish(patience) && replicasCatchUp();
     }
 
     private boolean replicasCatchUpAfterBackups() {

@@ -10,6 +10,7 @@ import dev.quorate.simulator.node.service.ErraticPredictor;
 import dev.quorate.simulator.node.service.ErraticService;
 import dev.quorate.simulator.node.service.LargeState;
 import dev.quorate.simulator.node.service.PaddedResults;
+import dev.quorate.simulator.node.service.PlainWrapper;
 import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -24,13 +25,15 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
                         services.get(),
                         inner -> withFaults(padded(inner)),
                         plan.service().predicts()))
+                .map(this::wrapped)
                 .orElseGet(() -> withFaults(padded(services.get())));
     }
 
     /** The service whose results the checkers expect. */
     ReplicatedService faultless() {
-        return shape().<ReplicatedService>map(
-                        shape -> ServiceOnMap.of(shape.withoutBallast(), services.get(), this::padded, false))
+        return shape().<ReplicatedService>map(shape -> ServiceOnMap.of(
+                        plan.hasTightBudgets() ? shape : shape.withoutBallast(), services.get(), this::padded, false))
+                .map(this::wrapped)
                 .orElseGet(() -> padded(services.get()));
     }
 
@@ -54,6 +57,10 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
 
     private Optional<ServiceOnMap.Shape> shape() {
         return plan.service().map().flatMap(MapPlan::shape);
+    }
+
+    private ReplicatedService wrapped(ReplicatedService onMap) {
+        return plan.service().map().orElseThrow().isWrapped() ? new PlainWrapper(onMap) : onMap;
     }
 
     private ReplicatedService padded(ReplicatedService service) {

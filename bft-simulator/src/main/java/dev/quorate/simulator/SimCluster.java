@@ -22,7 +22,6 @@ import dev.quorate.simulator.byzantine.StaleReads;
 import dev.quorate.simulator.byzantine.Twins;
 import dev.quorate.simulator.byzantine.WatchLies;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
-import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.PlannedChange;
@@ -177,8 +176,7 @@ final class SimCluster implements Operator.Machines {
 
     private boolean hasSlowUsig(ReplicaId id) {
         return plan.faults().stream()
-                .anyMatch(fault -> (fault.kind() == Fault.Kind.SLOW_USIG || fault.kind() == Fault.Kind.STALLED_USIG)
-                        && fault.group().contains(new Peer.OfReplica(id)));
+                .anyMatch(fault -> fault.kind().delaysUis() && fault.group().contains(new Peer.OfReplica(id)));
     }
 
     /** Whether not more replicas are faulty than the cluster tolerates with that configuration, and somebody asks for something. */

@@ -20,8 +20,11 @@ import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.check.WatchesChecker;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
+import dev.quorate.simulator.fault.Absences;
+import dev.quorate.simulator.fault.Budgets;
 import dev.quorate.simulator.fault.Hardships;
 import dev.quorate.simulator.fault.MapRuns;
+import dev.quorate.simulator.fault.Mismatches;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.fault.SlowdownRuns;
 import dev.quorate.simulator.fault.Strategies;
@@ -298,7 +301,15 @@ public final class Simulation {
         boolean hasMap = isCommand
                 ? onMap || (!mild && MapRuns.isDrawn(new Seed(seed), plan))
                 : services.get() instanceof MapService;
-        return hasMap ? MapRuns.add(new Seed(seed), plan, isCommand, mild, watches) : plan;
+        if (hasMap) {
+            plan = MapRuns.add(new Seed(seed), plan, isCommand, mild, watches);
+        }
+        if (!mild && isCommand) {
+            Versions first = firstVersions(new Seed(seed));
+            plan = Budgets.addForCalls(new Seed(seed), Mismatches.add(new Seed(seed), plan, first), first);
+            plan = Absences.add(new Seed(seed), Budgets.addForUsigs(new Seed(seed), plan));
+        }
+        return plan;
     }
 
     /** Runs one seed. */
@@ -425,8 +436,9 @@ public final class Simulation {
         wrapped.proven().ifPresent(proven -> checkers.add(new ProofsChecker(proven, plan.limits(), isFastRead)));
         wrapped.watched().ifPresent(watched -> checkers.add(new WatchesChecker(watched, plan.limits())));
         checkers.add(new ReplayChecker(faultless, plan.limits(), words));
-        // A migration is in no client's history, so only the replay can explain what follows it.
+        // No history has migrations, or the ballast that spends a budget. Only the replay can explain their effects.
         boolean seesAllWrites = !plan.raisesVersions()
+                && !plan.hasTightBudgets()
                 && (plan.byzantineClients() + plan.newClients() == 0 || faultyOperations.isPresent());
         if (keys.isPresent() && seesAllWrites) {
             checkers.add(new LinearizabilityChecker<>(new ServiceModel(

@@ -69,7 +69,8 @@ public enum ByzantineKind {
     FAVOURS_SOME,
     FALLS_SILENT,
     REPLAYS_IN_BURSTS,
-    SPOILS_CERTIFICATES;
+    SPOILS_CERTIFICATES,
+    LIES_IN_CROSS_CHECKS;
 
     /** Whether only the runs with slowdowns draw it. */
     public boolean isSlowdown() {
@@ -164,6 +165,7 @@ public enum ByzantineKind {
             case FALLS_SILENT -> new Slowdowns.FallSilent(random.chance(0.2) ? 0 : random.between(1, 25));
             case REPLAYS_IN_BURSTS -> new ReplayInBursts(random);
             case SPOILS_CERTIFICATES -> new SpoilCertificates();
+            case LIES_IN_CROSS_CHECKS -> new CrossCheckLies(random.pick(List.of(0.0, 0.2)));
         };
     }
 }

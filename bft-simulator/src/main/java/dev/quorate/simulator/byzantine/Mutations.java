@@ -10,6 +10,7 @@ import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
@@ -123,6 +124,9 @@ final class Mutations {
             return new MinStatus(sender, s.view(), s.waiting(), s.stable(), s.executed(), s.handled());
         } else if (message instanceof FetchLog f) {
             return new FetchLog(sender, f.of(), f.from());
+        } else if (message instanceof CrossCheck c) {
+            return new CrossCheck(
+                    sender, c.declarations(), c.first(), c.batches(), c.differing(), c.calls(), c.writes());
         }
         throw new IllegalArgumentException("no rule for " + message.type());
     }

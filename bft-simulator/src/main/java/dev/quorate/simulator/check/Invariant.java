@@ -27,6 +27,9 @@ public enum Invariant {
     TRUE_WATCHES,
     TRUE_BACKUPS,
     TRUE_HEALTH,
+    CROSS_CHECKS,
+    USIG_BUDGET,
+    TRUE_REMOVAL,
 
     // Applications
     CALLS_END,

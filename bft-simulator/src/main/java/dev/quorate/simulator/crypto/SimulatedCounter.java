@@ -6,6 +6,7 @@ import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
+import dev.quorate.usig.UsigBudget;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigStateException;
@@ -31,6 +32,7 @@ final class SimulatedCounter implements Usig {
     private final UsigDurability durability;
     private final Deque<IssuedUi> unconfirmed = new ArrayDeque<>();
 
+    private final SimulatedBudget budget = new SimulatedBudget();
     private int maxUnconfirmed = Integer.MAX_VALUE;
     private Consumer<Digest> beforeCounting = message -> {};
 
@@ -128,6 +130,15 @@ final class SimulatedCounter implements Usig {
         return mayBlock;
     }
 
+    SimulatedBudget simulatedBudget() {
+        return budget;
+    }
+
+    @Override
+    public Optional<UsigBudget> budget() {
+        return budget.read();
+    }
+
     @Override
     public long lastCounter() {
         return last;
@@ -140,6 +151,7 @@ final class SimulatedCounter implements Usig {
         }
         beforeCounting.accept(message);
         last++;
+        budget.spend();
         UniqueIdentifier ui =
                 new UniqueIdentifier(generation, last, certifier.certificate(replica, message, generation, last));
         unconfirmed.add(new IssuedUi(message, ui));

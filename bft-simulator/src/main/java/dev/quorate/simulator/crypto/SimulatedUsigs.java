@@ -199,6 +199,11 @@ public final class SimulatedUsigs {
         }
     }
 
+    /** The budget of that machine's counter. */
+    public SimulatedBudget budget(ReplicaId machine) {
+        return usigs.get(machine.value()).simulatedBudget();
+    }
+
     /** That machine's counter answers again. */
     public void resume(ReplicaId machine) {
         Optional.ofNullable(stalled.remove(machine)).orElse(List.of()).forEach(Runnable::run);

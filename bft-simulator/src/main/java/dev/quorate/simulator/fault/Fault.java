@@ -88,7 +88,11 @@ public record Fault(
         /** The replicas' USIGs take about {@code strength} milliseconds for each UI. */
         SLOW_USIG("slow USIG"),
         /** The replicas' USIGs finish no UI, while their protocols and services go on. */
-        STALLED_USIG("stalled USIG");
+        STALLED_USIG("stalled USIG"),
+        /** The replicas' USIGs have {@code strength} UIs left, and gain as many in a second. Afterwards their budgets are ample. */
+        SHORT_BUDGET("short budget of UIs"),
+        /** The replicas restart with other settings of their service, and afterwards with the right ones. */
+        OTHER_DECLARATIONS("other declarations");
 
         private final String words;
 
@@ -129,11 +133,13 @@ public record Fault(
                         WRONG_PREDICTIONS,
                         DAMAGED_MAP,
                         SLOW_USIG,
-                        STALLED_USIG -> false;
+                        STALLED_USIG,
+                        SHORT_BUDGET,
+                        OTHER_DECLARATIONS -> false;
             };
         }
 
-        /** Whether only {@link LastingFaults}, {@link Hardships}, {@link SlowdownRuns} or {@link MapRuns} draws it. */
+        /** Whether only {@link LastingFaults}, {@link Hardships}, {@link SlowdownRuns}, {@link Mismatches}, {@link Budgets} or {@link MapRuns} draws it. */
         boolean isDrawnSeparately() {
             return switch (this) {
                 case NARROW_LINKS,
@@ -146,9 +152,16 @@ public record Fault(
                         WRONG_PREDICTIONS,
                         DAMAGED_MAP,
                         SLOW_USIG,
-                        STALLED_USIG -> true;
+                        STALLED_USIG,
+                        SHORT_BUDGET,
+                        OTHER_DECLARATIONS -> true;
                 default -> false;
             };
+        }
+
+        /** Whether it keeps replicas waiting for their USIGs. */
+        public boolean delaysUis() {
+            return this == SLOW_USIG || this == STALLED_USIG || this == SHORT_BUDGET;
         }
 
         /** Whether it may make replicas forget, which counts among the {@code f}. */

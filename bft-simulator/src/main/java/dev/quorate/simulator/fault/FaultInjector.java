@@ -84,7 +84,8 @@ public final class FaultInjector {
         });
     }
 
-    private void strike(Fault fault) {
+    /** Begins a fault now, even after the others have healed. */
+    public void strike(Fault fault) {
         active.add(fault);
         world.note("fault: " + fault.kind().words(), fault, "begins");
         begin(fault);
@@ -180,6 +181,9 @@ public final class FaultInjector {
             case HUNG_SERVICE -> replicas(fault, SimReplica::hangService);
             case SLOW_USIG -> replicas(fault, replica -> world.usigs().setUiMillis(replica.id(), fault.strength()));
             case STALLED_USIG -> replicas(fault, replica -> world.usigs().stall(replica.id()));
+            case SHORT_BUDGET ->
+                replicas(fault, replica -> world.usigs().budget(replica.id()).limit(fault.strength(), world::now));
+            case OTHER_DECLARATIONS -> replicas(fault, replica -> restartWithSetting(replica, fault.strength()));
             case DIVERGENCE ->
                 replicas(fault, replica -> replica.health().corrupt(CORRUPTIONS.get(fault.strength() - 1)));
             case WRONG_PREDICTIONS -> setOutlook(fault, WRONG_OUTLOOKS.get(fault.strength() - 1));
@@ -242,6 +246,9 @@ public final class FaultInjector {
             case HUNG_SERVICE -> replicas(fault, SimReplica::resumeService);
             case SLOW_USIG -> replicas(fault, replica -> world.usigs().setUiMillis(replica.id(), 0));
             case STALLED_USIG -> replicas(fault, replica -> world.usigs().resume(replica.id()));
+            case SHORT_BUDGET ->
+                replicas(fault, replica -> world.usigs().budget(replica.id()).raise());
+            case OTHER_DECLARATIONS -> replicas(fault, replica -> restartWithSetting(replica, 0));
             case DIVERGENCE, DAMAGED_MAP -> {} // The replica has to repair itself.
             case WRONG_PREDICTIONS -> setOutlook(fault, ErraticPredictor.Outlook.RIGHT);
             case CRASH_WITHOUT_DISK -> replicas(fault, replica -> restart(replica, false));
@@ -300,6 +307,15 @@ public final class FaultInjector {
 
     private void setOutlook(Fault fault, ErraticPredictor.Outlook outlook) {
         replicas(fault, replica -> replica.health().setOutlook(outlook));
+    }
+
+    /** A replica that is down finds the setting at its next start. */
+    private void restartWithSetting(SimReplica replica, int setting) {
+        replica.health().setSetting(setting);
+        if (replica.isUp()) {
+            replica.crash();
+            restart(replica, true);
+        }
     }
 
     private void setClocks(Fault fault, Duration ahead) {

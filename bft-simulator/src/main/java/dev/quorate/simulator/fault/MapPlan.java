@@ -12,8 +12,14 @@ import java.util.Optional;
  * @param inMemory the replicas that run with the durability {@code memory}; they count among the {@code f}
  * @param proofs whether correct clients also ask for proofs
  * @param watches whether correct clients also watch ranges of the map
+ * @param isWrapped whether a plain service hides the map from the replicas
  */
-public record MapPlan(Optional<ServiceOnMap.Shape> shape, List<ReplicaId> inMemory, boolean proofs, boolean watches) {
+public record MapPlan(
+        Optional<ServiceOnMap.Shape> shape,
+        List<ReplicaId> inMemory,
+        boolean proofs,
+        boolean watches,
+        boolean isWrapped) {
     public MapPlan {
         inMemory = List.copyOf(inMemory);
     }

@@ -51,7 +51,8 @@ public final class MapRuns {
     public static RunPlan add(Seed seed, RunPlan plan, boolean builtInService, boolean mild, boolean watches) {
         Optional<ServiceOnMap.Shape> shape = builtInService ? Optional.of(shape(seed, plan)) : Optional.empty();
         return mild || plan.faultPhaseNanos() == 0
-                ? plan.with(draft -> draft.service = plan.service().on(new MapPlan(shape, List.of(), false, watches)))
+                ? plan.with(draft ->
+                        draft.service = plan.service().on(new MapPlan(shape, List.of(), false, watches, false)))
                 : new MapRuns(seed, plan).draw(shape, watches);
     }
 
@@ -75,7 +76,7 @@ public final class MapRuns {
         boolean proofs = shape.isPresent() && seed.stream("swarm: proofs").chance(0.5);
         return plan.with(draft -> {
             draft.limits = limits;
-            draft.service = plan.service().on(new MapPlan(shape, inMemory(), proofs, watches));
+            draft.service = plan.service().on(new MapPlan(shape, inMemory(), proofs, watches, false));
             draft.faulty = faulty;
             draft.faults = faults;
         });

@@ -6,6 +6,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.client.ClientPlan;
@@ -117,6 +118,24 @@ public record RunPlan(
                 hastyOperator);
     }
 
+    /** A copy with one more fault. */
+    RunPlan withFault(Fault.Kind kind, long atNanos, long durationNanos, List<Peer> group, int strength) {
+        List<Fault> more = new ArrayList<>(faults);
+        more.add(new Fault(faults.size(), kind, atNanos, durationNanos, group, strength));
+        return with(draft -> draft.faults = more);
+    }
+
+    /** Whether the run has a phase of faults, and no strategy that another fault might end by chance. */
+    boolean hasRoomForFaults() {
+        return faultPhaseNanos > 0 && !hasStrategies();
+    }
+
+    /** One or more of the first members. */
+    List<Peer> someReplicas(Randomness random) {
+        return random.shuffled(machines().subList(0, replicas))
+                .subList(0, random.chance(0.5) ? 1 : random.between(1, replicas));
+    }
+
     /** Whether a change raises the level or the version of the service. */
     public boolean raisesVersions() {
         return changes.stream().anyMatch(change -> change.has(PlannedChange.Kind.VERSION));
@@ -155,6 +174,11 @@ public record RunPlan(
     /** Whether faulty clients send large requests, and a faulty primary proposes them, to fill the replicas' memory. */
     public boolean hasLargeRequests() {
         return limits.get(Limit.WINDOW_BYTES) < Limit.WINDOW_BYTES.defaultValue();
+    }
+
+    /** Whether calls exceed their budgets, so that results depend on all that is in the map. */
+    public boolean hasTightBudgets() {
+        return limits.get(Limit.MAX_CALL_READS) > 0;
     }
 
     /** Whether a faulty replica follows a strategy. Without slowdowns, such a run goes on under sustained load. */

@@ -16,6 +16,10 @@ public record ServicePlan(
     /** The service as it is. */
     public static final ServicePlan PLAIN = new ServicePlan(false, false, false, 0, Optional.empty());
 
+    ServicePlan withFaults() {
+        return new ServicePlan(true, predicts, freezes, maxPaddingBytes, map);
+    }
+
     ServicePlan on(MapPlan plan) {
         return new ServicePlan(erratic, predicts, freezes, maxPaddingBytes, Optional.of(plan));
     }

@@ -7,7 +7,9 @@ import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.kernel.Seed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * Carries frames between nodes. Nobody can send in another's name: like an authenticated channel, a link says who is at
@@ -157,6 +159,13 @@ public final class SimNetwork {
     public void disconnect(Peer one, Peer other) {
         node(one).disconnected(other);
         node(other).disconnected(one);
+    }
+
+    /** The node at {@code to}, if a handshake from {@code from} would get there and back now. */
+    public Optional<Node> reach(Peer from, Peer to) {
+        return Stream.of(link(from, to), link(to, from)).anyMatch(link -> link.isCut() || link.isHeld())
+                ? Optional.empty()
+                : Optional.ofNullable(node(to));
     }
 
     private Node node(Peer peer) {

@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.driver.Inbox;
 import dev.quorate.core.driver.Network;
 import dev.quorate.core.driver.Rounds;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaCore;
@@ -24,6 +25,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import dev.quorate.simulator.situation.Situation;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A replica's channels in one epoch. It shows the checkers what the protocol does. */
 final class EpochRun implements Network {
@@ -55,10 +58,16 @@ final class EpochRun implements Network {
     private final StoredRecords records = new StoredRecords();
     /** Empty for a faulty replica. */
     private final Optional<ReplicaWatch> watch;
+
+    private final CrossCheckWatch crossChecks;
+
     /** By machine. Looked up only, never iterated over. */
     private final Map<Peer, Inbox> inboxes = new HashMap<>();
     /** The machines whose channels have broken, as far as the replica was told. Looked up only. */
     private final Set<Peer> lost = new HashSet<>();
+
+    /** Whether the protocol has got the message that the driver is taking. */
+    private boolean wasGiven;
 
     EpochRun(World world, SimReplica replica, ProcessRun process, Rounds rounds) {
         ReplicaLifecycle.Current current = rounds.epoch();
@@ -74,6 +83,7 @@ final class EpochRun implements Network {
         this.others = places.all().stream()
                 .filter(machine -> !machine.equals(replica.peer()))
                 .toList();
+        this.crossChecks = new CrossCheckWatch(world, replica, rounds);
         this.watch = replica.isWatched()
                 ? Optional.of(new ReplicaWatch(replica.id(), core, config, new Watched()))
                 : Optional.empty();
@@ -164,7 +174,15 @@ final class EpochRun implements Network {
 
         @Override
         public void handled(Verified<? extends Message> message) {
-            world.handled(machine, replica.peer());
+            if (!(message.message() instanceof CrossCheck)) {
+                world.handled(machine, replica.peer());
+            }
+            if (replica.isWatched()
+                    && peer instanceof Peer.OfReplica sender
+                    && process.driver().isRunning()) {
+                crossChecks.onHandled(sender.id(), message.message(), wasGiven);
+            }
+            wasGiven = false;
         }
     }
 
@@ -175,6 +193,8 @@ final class EpochRun implements Network {
             replica.entered(first);
         } else if (event instanceof Event.TimerFired fired) {
             world.journal().add(new SimEvent.TimerFired(world.now(), id(), fired.timer()));
+        } else if (event instanceof Event.Received) {
+            wasGiven = true;
         }
         List<Effect> wanted;
         try {
@@ -185,12 +205,19 @@ final class EpochRun implements Network {
             return List.of();
         }
         watch.ifPresent(it -> it.handled(event, wanted));
+        if (event instanceof Event.Executed executed
+                && executed.results().stream().anyMatch(ServiceOnMap::isOverBudget)) {
+            replica.reached(Situation.CALL_OVER_BUDGET);
+        }
         return wanted;
     }
 
     /** The driver is about to carry out an effect. */
     void applied(Effect effect) {
         watch.ifPresent(it -> it.applied(effect));
+        if (effect instanceof Effect.InstallState && replica.health().hasWrappedMap()) {
+            replica.reached(Situation.WRAPPED_MAP_RESTORED);
+        }
         if (effect instanceof Effect.InstallState install
                 && install.image().chunks().size() >= MANY_PARTS) {
             world.situations().reached(Situation.LARGE_STATE_FETCHED);
@@ -234,7 +261,40 @@ final class EpochRun implements Network {
         return new Figures(config.replicas().stream()
                 .map(ClusterConfig.ReplicaInfo::id)
                 .filter(peer -> !peer.equals(id()) && !lost.contains(places.of(peer)))
+                .filter(peer -> reach(places.of(peer))
+                        .flatMap(other -> other.refusalOf(replica.peer()))
+                        .isEmpty())
                 .toList());
+    }
+
+    /** Every liar claims that the replica was removed. */
+    @Override
+    public List<KeyRefusal> askPeers() {
+        KeyRefusal lie = new KeyRefusal(config.epoch().code() + 1, true);
+        return others.stream()
+                .flatMap(machine -> reach(machine).stream())
+                .flatMap(other -> other.isWatched() ? other.refusalOf(replica.peer()).stream() : Stream.of(lie))
+                .toList();
+    }
+
+    private Optional<SimReplica> reach(Peer machine) {
+        return world.network()
+                .reach(replica.peer(), machine)
+                .filter(SimReplica.class::isInstance)
+                .map(SimReplica.class::cast);
+    }
+
+    /** The replica stops because peers refuse its key. A correct one of them must be in a later epoch without it. */
+    void onDismissed(Situation situation) {
+        replica.reached(situation);
+        boolean wasRemoved = others.stream()
+                .flatMap(machine -> reach(machine).filter(SimReplica::isWatched).flatMap(SimReplica::config).stream())
+                .anyMatch(theirs -> theirs.epoch().number() > config.epoch().number()
+                        && !new Places(theirs).all().contains(replica.peer()));
+        if (replica.isWatched() && !wasRemoved) {
+            world.violated(Invariant.TRUE_REMOVAL.violated(
+                    replica.id() + " stops as if it were removed, but no correct peer says so"));
+        }
     }
 
     /** The machines of the other replicas. */

@@ -103,7 +103,7 @@ public final class MapHealth {
     /** The service has returned from a call, before which the engine had had so many {@link #writes}. */
     void onCalled(long writesBefore) {
         if (writes() > writesBefore) {
-            reach(Situation.MAP_SPILLED);
+            replica.reached(Situation.MAP_SPILLED);
         }
     }
 
@@ -116,13 +116,7 @@ public final class MapHealth {
         long salvaged = store.statistics().salvagedBytes();
         if (salvaged > salvagedBytes) {
             salvagedBytes = salvaged;
-            reach(Situation.MAP_SALVAGED);
-        }
-    }
-
-    private void reach(Situation situation) {
-        if (replica.isWatched()) {
-            world.situations().reached(situation);
+            replica.reached(Situation.MAP_SALVAGED);
         }
     }
 }

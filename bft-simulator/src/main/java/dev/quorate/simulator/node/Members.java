@@ -89,6 +89,8 @@ public record Members(ClusterConfig config, List<Identity> replicas, List<Identi
                         fastReads,
                         protocol == Protocol.MINBFT ? Optional.of(usigs(replicas)) : Optional.empty())
                 .withVersions(Versions.newest());
+        // The constructor has dropped the limits of later levels.
+        config = config.withLimits(limits).withVersions(Versions.newest());
         for (int i = 0; i < spares; i++) {
             replicaIdentities.add(new Identity(scheme.generate(random)));
         }

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.driver.Host;
@@ -21,6 +22,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Scheduler;
+import dev.quorate.simulator.situation.Situation;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
@@ -35,6 +37,7 @@ final class ProcessRun implements Host {
     private final VirtualLanes lanes;
     private final ReplicaDriver driver;
     private final Randomness random;
+    private final KnownKeys keys = new KnownKeys();
     private EpochRun epoch;
     private boolean alive = true;
     private boolean closing;
@@ -66,6 +69,10 @@ final class ProcessRun implements Host {
 
     EpochRun epoch() {
         return epoch;
+    }
+
+    KnownKeys keys() {
+        return keys;
     }
 
     VirtualLanes lanes() {
@@ -169,6 +176,7 @@ final class ProcessRun implements Host {
     @Override
     public Network enter(Rounds rounds) {
         boolean isLater = epoch != null;
+        keys.enter(rounds.epoch().membership().config());
         world.usigs().entered(replica.id(), rounds.epoch().membership().config());
         replica.disk().faults().takeBusyNanos();
         epoch = new EpochRun(world, replica, this, rounds);
@@ -191,7 +199,16 @@ final class ProcessRun implements Host {
 
     @Override
     public void removed() {
+        if (driver.isRunning()) { // At the end of its last epoch, the driver ends first.
+            epoch.onDismissed(Situation.REMOVED_WHILE_AWAY);
+        }
         replica.removed();
+    }
+
+    @Override
+    public void keyRefused(ConfigException advice) {
+        epoch.onDismissed(Situation.KEY_REFUSED);
+        replica.stop(advice.getMessage());
     }
 
     @Override

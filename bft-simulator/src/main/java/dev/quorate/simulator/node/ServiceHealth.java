@@ -9,6 +9,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.node.service.ErraticPredictor;
 import dev.quorate.simulator.node.service.ErraticService;
+import dev.quorate.simulator.node.service.PlainWrapper;
 import dev.quorate.simulator.node.service.ServiceOnMap;
 import dev.quorate.simulator.situation.Situation;
 import java.util.List;
@@ -39,6 +40,8 @@ public final class ServiceHealth {
     private final Map<SequenceNumber, Digest> roots = new TreeMap<>();
 
     private boolean acceptsChangedResults;
+    private boolean hasWrappedMap;
+    private int setting;
 
     ServiceHealth(World world, SimReplica replica) {
         this.world = world;
@@ -48,9 +51,28 @@ public final class ServiceHealth {
     /** The service of a new process. */
     ReplicatedService newService() {
         ReplicatedService made = world.newService();
-        service = made instanceof ServiceOnMap onMap ? onMap.wrapped() : made;
+        hasWrappedMap = made instanceof PlainWrapper;
+        ReplicatedService inner = made instanceof PlainWrapper wrapper ? wrapper.wrapped() : made;
+        service = inner instanceof ServiceOnMap onMap ? onMap.wrapped() : inner;
+        if (service instanceof ErraticService erratic) {
+            erratic.declare(setting);
+        }
         setOutlook(outlook);
         return made;
+    }
+
+    /** What an erratic service declares from its next start on; 0 is right. */
+    public void setSetting(int setting) {
+        this.setting = setting;
+    }
+
+    boolean hasWrappedMap() {
+        return hasWrappedMap;
+    }
+
+    /** Whether the service is one that only faults make diverge, and none has. */
+    boolean isSound() {
+        return service instanceof ErraticService && corruptedAfter.isEmpty();
     }
 
     /** Has no effect on a service that does not predict. */

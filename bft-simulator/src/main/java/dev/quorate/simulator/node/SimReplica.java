@@ -5,6 +5,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.driver.Network;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Event;
@@ -301,6 +302,13 @@ public final class SimReplica implements SimNetwork.Node {
         }
     }
 
+    /** Counts a situation, if this replica is a correct one. */
+    void reached(Situation situation) {
+        if (watched) {
+            world.situations().reached(situation);
+        }
+    }
+
     /** Stops it in an orderly way, which takes a while. A restart cuts that short. */
     public void close() {
         if (isUp()) {
@@ -571,6 +579,11 @@ public final class SimReplica implements SimNetwork.Node {
     /** Now, or when it resumes; but not if its process or that epoch has ended by then. */
     void inEpoch(EpochRun current, Runnable step) {
         whenRunning(() -> epoch().filter(current::equals).ifPresent(same -> step.run()));
+    }
+
+    /** What it answers when a machine asks whether its key is a member's; empty while it is down or paused. */
+    Optional<Network.KeyRefusal> refusalOf(Peer machine) {
+        return process == null || paused ? Optional.empty() : process.keys().refusalOf(machine);
     }
 
     Optional<EpochRun> epoch() {

@@ -7,6 +7,8 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.disk.PowerFailure;
 import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.situation.Situation;
+import dev.quorate.usig.UsigBudget;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,6 +18,8 @@ import java.util.function.Consumer;
 final class VirtualLanes {
     /** The share of the work on a map that may take as long as a snapshot, so that other lanes overtake it. */
     private static final double SLOW_MAP_WORK = 0.1;
+
+    private static final long REFILL_POLL_NANOS = 20_000_000;
 
     private final World world;
     private final SimReplica replica;
@@ -85,6 +89,15 @@ final class VirtualLanes {
 
     /** The counter moves at some moment of a slow USIG's time, so a crash may come before or after that. */
     private void certify(Host.Step step) {
+        if (world.usigs()
+                .of(replica.id())
+                .budget()
+                .filter(UsigBudget::isExhausted)
+                .isPresent()) {
+            replica.reached(Situation.USIG_RESERVE_SPENT);
+            after(REFILL_POLL_NANOS, () -> certify(step));
+            return;
+        }
         Consumer<Runnable> answer = then -> world.usigs().answer(replica.id(), () -> process.ifAlive(then));
         long usual = world.usigs().uiNanos(replica.id());
         if (usual == 0) {

@@ -56,6 +56,18 @@ public enum Situation {
     WRONG_STATE_NAMED("replica names a peer that vouches for a wrong state"),
     REPLAY_DIFFERS("replica halts because its replay gives other results"),
 
+    // --- cross-checks
+    MISMATCHED_PEER_IGNORED("replica ignores a peer that has other declarations"),
+    DECLARATIONS_NAMED("replica reports that more than f peers have other declarations"),
+    SPLIT_NAMED("replica reports that its results differ from those of its peers"),
+    FALSE_CHECKSUMS("replica with a sound service gets a CROSS-CHECK with other results"),
+
+    // --- budgets
+    CALL_OVER_BUDGET("call is refused because it exceeds its budget"),
+    WRAPPED_MAP_RESTORED("replica restores a wrapped map whose calls have a budget"),
+    USIG_BUDGET_SPENT("calls wait for the budgets of all USIGs", MINBFT),
+    USIG_RESERVE_SPENT("UI waits because the reserve is spent", MINBFT),
+
     // --- maps
     MAP_SPILLED("replica writes changed nodes before a checkpoint"),
     MAP_FETCHED_BY_DIFFERENCE("replica fetches only a part of a map, and has the rest"),
@@ -92,6 +104,8 @@ public enum Situation {
     EPOCH_ENDS_IN_VIEW_CHANGE("replica ends an epoch during a view change"),
     EPOCHS_APART("replica is two changes behind another one"),
     REPLICA_REMOVED("replica was removed"),
+    REMOVED_WHILE_AWAY("replica learns that it was removed while it was away"),
+    KEY_REFUSED("replica stops because its peers no longer know its key"),
 
     // --- applications
     PROCESS_CRASHES("application's process crashes"),

@@ -23,8 +23,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class HardshipsTest {
     private static final int SEEDS = 500;
 
-    private static final String BUDGET = "only the map reads it, and a run at level 3 gets that of a new cluster";
-
     /** The limits that no protocol reads, each with the reason. */
     private static final Map<Limit, String> CONSTANT = Map.of(
             Limit.MAX_FRAME_BYTES,
@@ -32,13 +30,7 @@ final class HardshipsTest {
             Limit.QUOTA_MIB,
             "only a service reads it",
             Limit.KEYED_CALL_SECONDS,
-            "only a service reads it",
-            Limit.MAX_CALL_READS,
-            BUDGET,
-            Limit.MAX_CALL_READ_BYTES,
-            BUDGET,
-            Limit.MAX_CALL_NODE_BYTES,
-            BUDGET);
+            "only a service reads it");
 
     private static List<RunPlan> plans(Simulation simulation) {
         return LongStream.range(0, SEEDS).mapToObj(simulation::plan).toList();

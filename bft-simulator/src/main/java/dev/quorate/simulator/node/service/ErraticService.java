@@ -9,11 +9,13 @@ import dev.quorate.core.StateView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 
 /** Wraps a service so that faults can corrupt its state. Only a restore of a right state repairs it. */
 public class ErraticService extends ServiceWrapper {
     private final boolean freezes;
+    private int setting;
     private Corruption corruption = Corruption.NONE;
 
     /** That of the state. {@link #freeze} writes it before a writer says so. */
@@ -36,6 +38,16 @@ public class ErraticService extends ServiceWrapper {
 
     public void corrupt(Corruption how) {
         corruption = how;
+    }
+
+    /** Sets what the service declares. No result depends on it. */
+    public void declare(int setting) {
+        this.setting = setting;
+    }
+
+    @Override
+    public Map<String, String> declarations(int serviceVersion) {
+        return Map.of("setting", String.valueOf(setting), "version", String.valueOf(serviceVersion));
     }
 
     public boolean isCorrupt() {

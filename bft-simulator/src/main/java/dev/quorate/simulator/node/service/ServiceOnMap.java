@@ -2,6 +2,7 @@ package dev.quorate.simulator.node.service;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -15,6 +16,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
 import java.io.ByteArrayInputStream;
@@ -24,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -49,7 +52,7 @@ public class ServiceOnMap extends MapService {
      * How a run uses the map.
      *
      * @param holdsRegisters whether the innermost service has its state in the map. Otherwise the map is empty at times
-     * @param ballastKeys how many other keys there are; no result depends on them
+     * @param ballastKeys how many other keys there are; no result depends on them, unless budgets are tight
      * @param largestValueBytes the length of the longest of their values
      */
     public record Shape(boolean holdsRegisters, int ballastKeys, int largestValueBytes) {
@@ -87,6 +90,32 @@ public class ServiceOnMap extends MapService {
         return wrapped;
     }
 
+    /** Whether a result is the refusal of a call that has exceeded its budget. */
+    public static boolean isOverBudget(Result result) {
+        return result.outcome() == Result.Outcome.REFUSED
+                && new String(result.value().unsafeArray(), StandardCharsets.US_ASCII).contains("raise maxCall");
+    }
+
+    /** Halts the replica if a refused call has changed the map, or a call has deleted more entries than it may read. */
+    @Override
+    public byte[] execute(Operation operation) throws Exception {
+        long entries = state().size();
+        long bytes = state().bytes();
+        try {
+            byte[] result = super.execute(operation);
+            int reads = operation.rules().limits().get(Limit.MAX_CALL_READS);
+            if (reads > 0 && entries - state().size() > reads) {
+                throw new AssertionError("a call has read more than its budget allows");
+            }
+            return result;
+        } catch (OperationRefusedException e) {
+            if (state().size() != entries || state().bytes() != bytes) {
+                throw new AssertionError("a refused call has changed the map", e);
+            }
+            throw e;
+        }
+    }
+
     @Override
     protected byte[] execute(Operation operation, StateMap state) throws Exception {
         current = state;
@@ -108,6 +137,11 @@ public class ServiceOnMap extends MapService {
     protected ReadResult read(Operation operation, StateMap state) throws Exception {
         current = state;
         return wrapped.read(operation);
+    }
+
+    @Override
+    public Map<String, String> declarations(int serviceVersion) {
+        return wrapped.declarations(serviceVersion);
     }
 
     @Override

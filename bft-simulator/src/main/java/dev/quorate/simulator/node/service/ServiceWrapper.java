@@ -1,8 +1,9 @@
 package dev.quorate.simulator.node.service;
 
 import dev.quorate.core.ReplicatedService;
+import java.util.Map;
 
-/** A service around another one, which has the versions of that one. */
+/** A service around another one, which has the versions and declarations of that one. */
 abstract class ServiceWrapper implements ReplicatedService {
     final ReplicatedService service;
 
@@ -23,6 +24,11 @@ abstract class ServiceWrapper implements ReplicatedService {
     @Override
     public void migrateToVersion(int version) throws Exception {
         service.migrateToVersion(version);
+    }
+
+    @Override
+    public Map<String, String> declarations(int version) {
+        return service.declarations(version);
     }
 
     @Override

@@ -1,0 +1,79 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.driver.ReplicaDriver;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A late phase of a run: each correct replica that has missed its own removal has to find out, and stop. */
+final class Absentees {
+    private static final int INTERVALS_BEFORE_ASKING = 70;
+
+    private final World world;
+    private final RunPlan plan;
+    private final SimCluster cluster;
+
+    Absentees(World world, RunPlan plan, SimCluster cluster) {
+        this.world = world;
+        this.plan = plan;
+        this.cluster = cluster;
+    }
+
+    /** Returns what went wrong, if anything. */
+    Optional<Violation> run(Stepper stepper) {
+        double slowestClock = plan.clockRates().stream().reduce(1.0, Math::max);
+        for (Peer machine : cluster.everybody()) {
+            Optional<SimReplica> replica = cluster.replica(machine).filter(this::canFindOut);
+            if (replica.isEmpty()) {
+                continue;
+            }
+            cluster.stopLiars(); // Their floods would make the wait costly.
+
+            ClusterConfig known = replica.get().config().orElseThrow();
+            Duration patience = known.limits()
+                    .period(Limit.STATUS_INTERVAL)
+                    .multipliedBy(INTERVALS_BEFORE_ASKING)
+                    .plus(ReplicaDriver.TICK_PERIOD.multipliedBy(2));
+            if (!stepper.runUntil(
+                    world.now() + (long) (slowestClock * patience.toNanos()),
+                    () -> !replica.get().config().equals(Optional.of(known)))) {
+                return Optional.of(Invariant.TRUE_REMOVAL.violated(
+                        machine + " still runs, although more than f of its peers have refused its key for "
+                                + patience.toMillis() + " ms"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a replica runs, is no member, and reaches more than f correct members that it knows. */
+    private boolean canFindOut(SimReplica replica) {
+        if (!replica.isWatched()
+                || !replica.isUp()
+                || plan.staysImpaired(replica.peer())
+                || isMember(replica, cluster.config())) {
+            return false;
+        }
+        ClusterConfig known = replica.config().orElseThrow();
+        return cluster.correctReplicas().stream()
+                        .filter(peer -> isMember(peer, known))
+                        .filter(peer -> peer.config()
+                                .filter(theirs -> !isMember(replica, theirs)
+                                        && theirs.epoch().number()
+                                                > known.epoch().number())
+                                .isPresent())
+                        .count()
+                > known.f();
+    }
+
+    private static boolean isMember(SimReplica replica, ClusterConfig config) {
+        return new Places(config).all().contains(replica.peer());
+    }
+}

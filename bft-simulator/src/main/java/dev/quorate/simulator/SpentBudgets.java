@@ -1,0 +1,83 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.FaultInjector;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.situation.Situation;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A late phase of a run in which the budgets of all USIGs are spent. Calls have to wait, and the replicas have to keep their primary
+ * and stay ready (docs/guides/tpm.md). The cluster must be quiet before, and its liars gone.
+ */
+final class SpentBudgets {
+    /** Longer than the term of a primary, and than the grace period of a replica's health. */
+    private static final long DURATION_NANOS = 15_000_000_000L;
+
+    private final World world;
+    private final SimCluster cluster;
+    private final FaultInjector injector;
+
+    private record Standing(View view, SequenceNumber executed, ReplicaHealth health) {}
+
+    SpentBudgets(World world, SimCluster cluster, FaultInjector injector) {
+        this.world = world;
+        this.cluster = cluster;
+        this.injector = injector;
+    }
+
+    /** Whether a run has this phase. */
+    static boolean isIn(RunPlan plan) {
+        return plan.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.SHORT_BUDGET);
+    }
+
+    /** Returns what went wrong, if anything. Afterwards the budgets are raised, and the calls still have to finish. */
+    Optional<Violation> run(Stepper stepper) {
+        if (cluster.config().protocol() != Protocol.MINBFT || !hasCorrectPrimary()) {
+            return Optional.empty();
+        }
+        List<Standing> before = standings();
+        injector.strike(new Fault(
+                -1, Fault.Kind.SHORT_BUDGET, world.now(), DURATION_NANOS, new Places(cluster.config()).all(), 0));
+        cluster.activeClients().forEach(client -> client.startLastRound(2));
+        stepper.runUntil(world.now() + DURATION_NANOS - 1, () -> false);
+        List<Standing> after = standings();
+        if (statuses().anyMatch(status -> status.pendingRequests() > 0)) {
+            world.situations().reached(Situation.USIG_BUDGET_SPENT);
+        }
+        stepper.runUntil(world.now() + 1, () -> false);
+        return after.equals(before)
+                ? Optional.empty()
+                : Optional.of(Invariant.USIG_BUDGET.violated(
+                        "while all budgets were spent, the correct replicas went from " + before + " to " + after));
+    }
+
+    /** An idle cluster may not have noticed that its primary is gone. */
+    private boolean hasCorrectPrimary() {
+        return standings().stream().distinct().count() == 1
+                && statuses()
+                        .anyMatch(status -> status.primary().equals(status.replica())
+                                && status.health().isReady());
+    }
+
+    private List<Standing> standings() {
+        return statuses()
+                .map(status -> new Standing(status.view(), status.executed(), status.health()))
+                .toList();
+    }
+
+    private Stream<ReplicaStatus> statuses() {
+        return cluster.correctReplicas().stream().flatMap(replica -> replica.reportedStatus().stream());
+    }
+}

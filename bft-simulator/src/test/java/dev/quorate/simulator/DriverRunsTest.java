@@ -1,0 +1,32 @@
+package dev.quorate.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Protocol;
+import dev.quorate.simulator.situation.Situation;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Ordinary seeds that reach cross-checks, budgets, and a removal while away. */
+final class DriverRunsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "MINBFT, false, 45, DECLARATIONS_NAMED SPLIT_NAMED",
+        "PBFT, false, 102, MISMATCHED_PEER_IGNORED FALSE_CHECKSUMS",
+        "MINBFT, false, 31, USIG_BUDGET_SPENT",
+        "PBFT, false, 100, CALL_OVER_BUDGET WRAPPED_MAP_RESTORED",
+        "PBFT, true, 8, REMOVED_WHILE_AWAY"
+    })
+    void aSeedHoldsAndReachesItsSituations(Protocol protocol, boolean changes, long seed, String situations) {
+        Simulation simulation = Simulation.ofRegisters().protocol(protocol);
+
+        SimulationResult result =
+                (changes ? simulation.manyChanges() : simulation).run(seed).requireHolds();
+
+        for (String name : situations.split(" ", -1)) {
+            assertThat(result.coverage().of(Situation.valueOf(name).description()))
+                    .as("%s. If the seed has lost it, take one that reaches it", name)
+                    .isPositive();
+        }
+    }
+}
