@@ -25,6 +25,7 @@ import dev.quorate.simulator.check.ValidityChecker;
 import dev.quorate.simulator.check.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -208,10 +209,23 @@ public final class RevisedHistory implements Checker {
                 .flatMap(observation -> showHistory(observation).stream())
                 .findFirst()
                 .or(this::judgeResults)
+                .or(() -> decided.flatMap(any -> stuckSession()))
                 .map(found -> new Violation(
                         found.invariant(),
                         "After the operators' replay, which lists changes at [" + revision.changes() + "]: "
                                 + found.explanation()));
+    }
+
+    /** A client never sends an answered request again. Its timeouts would hide from the run that all its later ones are skipped. */
+    private Optional<Violation> stuckSession() {
+        Set<RequestId> numbered = new HashSet<>();
+        batches.values().forEach(batch -> numbered.addAll(batch.requests()));
+        return calls.stream()
+                .flatMap(call -> call instanceof Observation.Completed done ? done.request().stream() : Stream.empty())
+                .filter(request -> withdrawn.containsKey(request) && !numbered.contains(request))
+                .findFirst()
+                .map(request -> Invariant.LIVENESS.violated(
+                        request + " was answered, but its session waits for that number again."));
     }
 
     /** The checkers of a cluster that was restored from the revised history. */
