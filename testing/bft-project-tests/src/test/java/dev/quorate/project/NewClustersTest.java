@@ -82,6 +82,7 @@ class NewClustersTest {
                         "BackupOutput",
                         "BenchCommand",
                         "ChangeFile",
+                        "Exchange",
                         "HtmlTrace",
                         "Pipes",
                         "ProofOptions",
@@ -89,7 +90,8 @@ class NewClustersTest {
                         "RestoreCommand",
                         "SignCommand",
                         "StateContract",
-                        "Swtpm");
+                        "Swtpm",
+                        "Workstation");
     }
 
     /** The control: the recording does see a sync. */
