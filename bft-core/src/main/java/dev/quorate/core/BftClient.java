@@ -45,7 +45,7 @@ public interface BftClient extends AutoCloseable {
      * meanwhile, or a replica is faulty). Linearizable either way. Without {@code fastReads}, the same as {@link #invoke}.
      *
      * <p>Not ordered after this client's own operations that have not completed. If the replicas have forgotten the session or the
-     * result, the client repeats the operation, so it must not change anything.
+     * result, the client may repeat the operation, so it must not change anything.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long

@@ -83,6 +83,7 @@ public final class ClientProtocol {
     private final CallTimes times = new CallTimes();
     private final OutstandingRequests outstanding = new OutstandingRequests(times);
     private final WaitingInvocations waiting = new WaitingInvocations();
+    private final Repetitions repetitions = new Repetitions();
     /** Invocations that are being read, and whose deadlines have not passed. */
     private final Set<Long> readInvocations = new TreeSet<>();
     /** The request number of each started invocation whose deadline has not passed. */
@@ -394,6 +395,7 @@ public final class ClientProtocol {
     private void start(long invocation, ClientEvent.Invoke invoke) {
         lastNumber++;
         numberOf.put(invocation, lastNumber);
+        repetitions.onStarted(lastNumber, invoke);
         outstanding.reserve(invoke.operation().length());
         RequestId id = new RequestId(self, session, lastNumber);
         started.add(new Started(invocation, invoke, new Request(id, invoke.operation(), invoke.kind())));
@@ -521,7 +523,7 @@ public final class ClientProtocol {
     private void complete(long number, Outstanding request, Result result, List<ClientEffect> effects) {
         outstanding.remove(request, effects);
         boolean isAwaited = numberOf.remove(request.invocation) != null;
-        if (isAwaited && Repetitions.isForgotten(result) && Repetitions.isSafe(request.invoke, config)) {
+        if (isAwaited && repetitions.isDue(request, result, config)) {
             waiting.add(request.invocation, request.invoke, times.now(), true); // It keeps its turn and its deadline.
         } else if (isAwaited && !proofs.onResult(request, result, effects)) {
             effects.add(new ClientEffect.StopTimer(deadline(request.invocation)));

@@ -10,27 +10,38 @@ import dev.quorate.core.message.Result;
 
 /**
  * Which invocations a client orders again by itself when the replicas have forgotten their session or their result: reads, proofs and
- * calls with a key. Any other one may have taken effect, so its caller is told.
+ * calls with a key, if that keeps the order of the calls. The caller of any other one is told that its outcome is unknown.
  */
 final class Repetitions {
-    private Repetitions() {}
+    // The session's last request, and the last one that may write.
+    private long last;
+    private long lastWrite;
 
-    static boolean isForgotten(Result result) {
-        return result.outcome() == Result.Outcome.SESSION_EVICTED || result.outcome() == Result.Outcome.NUMBER_TOO_OLD;
+    void onStarted(long number, ClientEvent.Invoke invoke) {
+        last = number;
+        if (!invoke.onlyReads()) {
+            lastWrite = number;
+        } else if (number == 1) {
+            lastWrite = 0;
+        }
     }
 
-    static boolean isSafe(ClientEvent.Invoke invoke, ClusterConfig config) {
-        return invoke.onlyReads()
-                || (invoke.kind() == Request.Kind.OPERATION
-                        && keepsOutcomes(config)
-                        && CallKey.isKeyed(invoke.operation()));
+    boolean isDue(Outstanding request, Result result, ClusterConfig config) {
+        long number = request.id().number();
+        // All open requests of an evicted session end before the next session begins, so they keep their order.
+        boolean keepsTurn = result.outcome() == Result.Outcome.SESSION_EVICTED
+                || (result.outcome() == Result.Outcome.NUMBER_TOO_OLD && number == last);
+        // A later write may have executed, and a read must not see it.
+        return keepsTurn && (request.invoke.onlyReads() ? number > lastWrite : hasKey(request.invoke, config));
     }
 
-    /** Whether an outcome outlasts the time in which its call is repeated, whatever a primary does to the agreed time. */
-    private static boolean keepsOutcomes(ClusterConfig config) {
+    /** Only if outcomes outlast the client's timeout, whatever a primary does to the agreed time. */
+    private static boolean hasKey(ClientEvent.Invoke invoke, ClusterConfig config) {
         Limits limits = config.limits();
-        long repeatedMillis = limits.get(Limit.CLIENT_TIMEOUT) + 3L * limits.get(Limit.MAX_CLOCK_SKEW);
-        return config.versions().has(Versions.Feature.KEYED_CALLS)
-                && 1000L * limits.get(Limit.KEYED_CALL_SECONDS) > repeatedMillis;
+        return invoke.kind() == Request.Kind.OPERATION
+                && CallKey.isKeyed(invoke.operation())
+                && config.versions().has(Versions.Feature.KEYED_CALLS)
+                && 1000L * limits.get(Limit.KEYED_CALL_SECONDS)
+                        > limits.get(Limit.CLIENT_TIMEOUT) + 3L * limits.get(Limit.MAX_CLOCK_SKEW);
     }
 }

@@ -19,6 +19,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
@@ -67,7 +68,7 @@ class LevelsTest {
     @Test
     void everyFormatBelongsToALevel() throws IOException {
         NavigableSet<String> present = new TreeSet<>();
-        Stream.of(fields(), frames(), batches(), limits(), configurations(), states())
+        Stream.of(fields(), frames(), batches(), limits(), configurations(), states(), closedSessions())
                 .forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
 
@@ -126,6 +127,16 @@ class LevelsTest {
         return List.of("marker: " + Batch.MARKER.digest().toHex());
     }
 
+    private static List<String> closedSessions() throws IOException {
+        SessionTable sessions = new SessionTable(Limits.defaults());
+        Request close = new Request(new RequestId(new ClientId(1), 7, 1), Bytes.EMPTY, Request.Kind.CLOSE);
+        sessions.schedule(close.id(), AT);
+        sessions.complete(AT, List.of(close.id()), List.of(sessions.close(close.id(), AT)));
+        return List.of(
+                "request CLOSE: " + Digest.sha256(seal(close).frame()).toHex(),
+                "state with a closed session: " + rootWith(sessions));
+    }
+
     /** A file names only the limits that differ from the defaults. */
     private static List<String> limits() {
         List<String> facts = new ArrayList<>();
@@ -176,6 +187,10 @@ class LevelsTest {
         List<RequestId> requests = List.of(new RequestId(new ClientId(1), 7, 1), new RequestId(new ClientId(1), 7, 2));
         requests.forEach(request -> sessions.schedule(request, AT));
         sessions.complete(AT, requests, List.of(Result.refused(Bytes.EMPTY), Result.ok(Bytes.wrap(new byte[100_000]))));
+        return List.of("state: " + rootWith(sessions));
+    }
+
+    private static String rootWith(SessionTable sessions) throws IOException {
         Bookkeeping.Head head = new Bookkeeping.Head(
                 1234,
                 Optional.of(new Bookkeeping.End(1, AT, Bytes.wrap(new byte[3]))),
@@ -187,7 +202,7 @@ class LevelsTest {
         ServiceRunner.PendingSnapshot snapshot =
                 runner.takeSnapshot(new Effect.TakeSnapshot(AT, Bookkeeping.of(head, sessions)));
         snapshot.storeMap();
-        return List.of("state: " + snapshot.write().image().root(AT).toHex());
+        return snapshot.write().image().root(AT).toHex();
     }
 
     /** Its entries also pin the random numbers that operations get. */

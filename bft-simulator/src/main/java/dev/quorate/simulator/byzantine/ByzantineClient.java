@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
@@ -48,6 +49,7 @@ public final class ByzantineClient implements SimNetwork.Node {
     private final long maxPauseNanos;
     private long session = 1;
     private long number = 1;
+    private long highestSession;
     private boolean isStopped;
     private Optional<ClientStrategy> strategy = Optional.empty();
     /** The request that it keeps asking for; null at first. */
@@ -177,9 +179,25 @@ public final class ByzantineClient implements SimNetwork.Node {
 
     private void openSession() {
         world.coverage().count("byzantine client: opens sessions");
+        highestSession = Math.max(highestSession, session);
         session = random.chance(0.1) ? random.skewed(1, Long.MAX_VALUE - 10) : session + 1;
         number = 1;
         toAll(request(number++));
+        if (session > highestSession
+                && world.members().config().versions().has(Versions.Feature.CLOSED_SESSIONS)
+                && world.seed().stream("byzantine client closes", session).chance(0.3)) {
+            closeAndGoOn();
+        }
+    }
+
+    /** What follows a CLOSE must not execute. Only in a new session: checkers tell a CLOSE from an operation by its number. */
+    private void closeAndGoOn() {
+        world.coverage().count("byzantine client: calls after a CLOSE");
+        world.changes().add(new RequestId(id, session, number));
+        toAll(request(number++));
+        toAll(request(number++));
+        session++;
+        number = 1;
     }
 
     private void flood() {
@@ -201,7 +219,7 @@ public final class ByzantineClient implements SimNetwork.Node {
     /** Without a signature, and with right tags for some replicas only: a correct primary proposes none of these. */
     private void conspire() {
         world.coverage().count("byzantine client: conspires");
-        Request request = new Request(new RequestId(id, session, number), generator.next(random));
+        Request request = content(number);
         loot.add(halfBelieved.seal(request, random));
         if (random.chance(0.5)) {
             number++;
@@ -216,7 +234,15 @@ public final class ByzantineClient implements SimNetwork.Node {
     }
 
     private Verified<Request> request(long withNumber) {
-        return sealer.seal(new Request(new RequestId(id, session, withNumber), generator.next(random)));
+        return sealer.seal(content(withNumber));
+    }
+
+    private Request content(long withNumber) {
+        RequestId request = new RequestId(id, session, withNumber);
+        return new Request(
+                request,
+                generator.next(random),
+                world.changes().contains(request) ? Request.Kind.CLOSE : Request.Kind.OPERATION);
     }
 
     private void toAll(Verified<? extends Message> message) {

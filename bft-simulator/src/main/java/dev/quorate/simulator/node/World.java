@@ -78,7 +78,7 @@ public final class World {
         return seed;
     }
 
-    /** The requests of correct clients that are for the replicas themselves: no service gets to see them. */
+    /** The requests that are for the replicas themselves: no service gets to see them. */
     public Set<RequestId> changes() {
         return changes;
     }

@@ -3,6 +3,7 @@ package dev.quorate.simulatedapp;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.host.Waiter;
 import dev.quorate.simulator.check.Invariant;
@@ -12,6 +13,7 @@ import dev.quorate.simulator.node.client.Application;
 import dev.quorate.simulator.node.client.SessionRun;
 import dev.quorate.simulator.node.client.SimClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,7 +36,7 @@ final class AppProcess implements Application.Guest, Waiter {
     private final SimClient machine;
     private final Fibers fibers;
     private final long lastStartNanos;
-    private int warnings;
+    private final List<String> warnings = new ArrayList<>();
     private boolean hasEnded;
 
     /** @param lastStartNanos after this time its threads only finish what they have begun */
@@ -123,9 +125,11 @@ final class AppProcess implements Application.Guest, Waiter {
         return result.get();
     }
 
-    /** How many warnings its Toolbox has logged. */
-    int warnings() {
-        return warnings;
+    /** Whether its Toolbox has logged a warning with these words about a lease. */
+    boolean hasWarned(String words, Lease lease) {
+        return warnings.stream()
+                .anyMatch(warning ->
+                        warning.contains(words) && warning.matches(".*fencing number " + lease.fencing() + "\\b.*"));
     }
 
     @Override
@@ -164,7 +168,7 @@ final class AppProcess implements Application.Guest, Waiter {
 
     @Override
     public void warn(String message) {
-        warnings++;
+        warnings.add(message);
         world.note("Toolbox warns", this, "warns: " + message);
     }
 

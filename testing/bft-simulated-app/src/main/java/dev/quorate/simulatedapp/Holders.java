@@ -2,6 +2,8 @@ package dev.quorate.simulatedapp;
 
 import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.Permits;
+import dev.quorate.objects.tools.WorkItem;
+import dev.quorate.objects.tools.WorkQueue;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.situation.Situation;
 import java.time.Duration;
@@ -10,7 +12,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /** Holds, keeps and releases leases, and checks {@code one-holder}, {@code released-is-free} and {@code kept-lease-lasts}. */
@@ -27,6 +32,7 @@ final class Holders {
     private static final String LEADER = "leader";
 
     private final boolean isTimeBounded;
+    private final Set<Long> doneItems = new TreeSet<>();
 
     /** The leases that each lock has had. */
     private final Map<String, List<Lease>> ofLocks = new TreeMap<>();
@@ -72,6 +78,25 @@ final class Holders {
         }));
     }
 
+    /** Puts an item into a queue of its process, and does one. */
+    void work(AppProcess process) throws Exception {
+        WorkQueue<Long> queue = process.tools.queue(process.name, Long.class);
+        if (process.attempt(Executors.callable(() -> queue.put(process.random.nextLong()), true))
+                .isPresent()) {
+            try (WorkItem<Long> item = queue.take(LONG)) {
+                if (!(doneItems.add(item.value()) && process.attempt(item::done).orElse(true)) && isTimeBounded) {
+                    process.violated(Invariant.ONE_HOLDER, "gets an item twice, or loses it early: " + item.lease());
+                }
+            }
+        }
+    }
+
+    /** Several threads meet at a barrier of their process. */
+    static void meet(AppProcess process) {
+        String barrier = process.name + " at " + process.now();
+        process.inParallel(Collections.nCopies(3, () -> process.tools.meet(barrier, 3, LONG)));
+    }
+
     private static Optional<Lease> tryAcquire(AppProcess process, Permits permits, Duration lease) throws Exception {
         Duration wait = Duration.ofMillis(process.random.pick(List.of(0, 100, 3000)));
         return process.attempt(() -> permits.tryAcquire(lease, wait)).flatMap(Function.identity());
@@ -105,6 +130,10 @@ final class Holders {
                                 + (process.now() - couldRenewAt) / 1_000_000
                                 + " ms ago the cluster served it, and no renewal was under way");
             }
+            process.pauseUntil(process.now() + 1);
+            if (!lease.isHeld() && !process.hasWarned("Lost", lease)) {
+                process.violated(Invariant.KEPT_LEASE_LASTS, "has lost the " + lease + ", without a warning");
+            }
         } else if (process.now() - began > duration.toNanos() && process.client.lastFailureNanos() > began) {
             process.world.situations().reached(Situation.KEPT_LEASE_SURVIVES);
         }
@@ -112,9 +141,9 @@ final class Holders {
 
     /** Unless the Toolbox warns, the lease has ended when {@code close} returns. */
     private static void release(AppProcess process, Permits permits, Lease lease) throws Exception {
-        int warnings = process.warnings();
+
         lease.close();
-        if (process.warnings() > warnings) {
+        if (process.hasWarned("release", lease)) {
             process.world.situations().reached(Situation.RELEASE_DELAYED);
         } else if (process.attempt(permits::heldBy).orElse(List.of()).stream()
                 .anyMatch(holder -> holder.fencing() == lease.fencing())) {

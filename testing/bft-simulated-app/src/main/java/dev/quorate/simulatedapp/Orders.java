@@ -39,7 +39,7 @@ final class Orders {
     }
 
     private static String outcomeOf(AppProcess process, long order) throws Exception {
-        return repeatedByClient(process, () -> {
+        return repeatedByClient(process, false, () -> {
             try {
                 return BOOKED
                         + ObjectClient.of(Ledger.class, new CallKey("order " + order).on(process.client))
@@ -58,18 +58,21 @@ final class Orders {
                     "is told that order " + order + " was " + outcome + ", but at first it was " + first);
         }
         Ledger ledger = ObjectClient.of(Ledger.class, process.client);
-        process.attempt(() -> repeatedByClient(process, () -> ledger.bookings(order)))
+        process.attempt(() -> repeatedByClient(process, true, () -> ledger.bookings(order)))
                 .filter(bookings -> bookings != (first.startsWith(BOOKED) ? 1 : 0))
                 .ifPresent(bookings -> process.violated(
                         Invariant.KEYS_RUN_ONCE,
                         "finds " + bookings + " bookings of order " + order + ", which was " + first));
     }
 
-    private static <T> T repeatedByClient(AppProcess process, Callable<T> call) throws Exception {
+    /** A read is not repeated if a write has followed it. */
+    private static <T> T repeatedByClient(AppProcess process, boolean isRead, Callable<T> call) throws Exception {
+        long writes = process.client.writes();
         try {
             return call.call();
         } catch (InvocationException e) {
-            if (e.reason() == InvocationException.Reason.SESSION_EVICTED) {
+            if (e.reason() == InvocationException.Reason.SESSION_EVICTED
+                    && !(isRead && process.client.writes() > writes)) {
                 process.violated(Invariant.CALLS_END, "loses a read or a call with a key to an eviction");
             }
             throw e;

@@ -56,6 +56,7 @@ public final class Shop implements Application {
     // Of the present run.
     private World world;
     private long faultPhaseNanos;
+    private boolean hasStrategies;
     private Orders orders;
     private Holders holders;
 
@@ -102,6 +103,7 @@ public final class Shop implements Application {
     public void start(World of, RunPlan plan, List<SimClient> clients) {
         world = of;
         faultPhaseNanos = plan.faultPhaseNanos();
+        hasStrategies = plan.hasStrategies();
         orders = new Orders();
         holders = new Holders(isTimeBounded(plan));
         Randomness random = world.seed().stream("application");
@@ -159,6 +161,8 @@ public final class Shop implements Application {
                 List.of(
                         repeated(process, 2, () -> holders.join(process)),
                         repeated(process, 8, () -> holders.crowd(process)),
+                        repeated(process, 6, () -> holders.work(process)),
+                        repeated(process, 12, () -> Holders.meet(process)),
                         repeated(process, 6, () -> awaitNews(process)),
                         repeated(process, 30, () -> overload(process))),
                 0.6));
@@ -194,8 +198,11 @@ public final class Shop implements Application {
         }));
     }
 
-    /** Offers more calls than the client takes. */
-    private static void overload(AppProcess process) {
+    /** Offers more calls than the client takes. Not under strategies, which would drag them out for a quarter of an hour. */
+    private void overload(AppProcess process) {
+        if (hasStrategies) {
+            return;
+        }
         Ledger ledger = ObjectClient.of(Ledger.class, process.client);
         int calls = 66 * process.client.cluster().limits().get(Limit.REQUESTS_PER_SESSION);
         process.await(

@@ -40,6 +40,7 @@ final class VirtualClient implements BftClient, SessionRun.Listener {
     private final Map<Long, CompletableFuture<byte[]>> calls = new TreeMap<>();
     private final Map<Long, CompletableFuture<MapChanges>> watches = new TreeMap<>();
     private long lastTicket;
+    private long writes;
     private long lastResultNanos;
     private long lastFailureNanos;
     private boolean isClosed;
@@ -60,6 +61,10 @@ final class VirtualClient implements BftClient, SessionRun.Listener {
         return calls.size();
     }
 
+    long writes() {
+        return writes;
+    }
+
     boolean isClosed() {
         return isClosed;
     }
@@ -74,6 +79,7 @@ final class VirtualClient implements BftClient, SessionRun.Listener {
 
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {
+        writes++;
         return call(ticket -> session.invoke(ticket, Bytes.copyOf(operation)));
     }
 

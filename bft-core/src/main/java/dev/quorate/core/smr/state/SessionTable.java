@@ -164,12 +164,16 @@ public class SessionTable {
 
     /**
      * The lowest id that a new session may use instead of the one in {@code question}: the same, unless a session with a
-     * higher one was evicted.
+     * higher one was evicted, or this one was closed.
      */
     public long usableSession(RequestId question) {
         ClientSessions client = clients.get(question.client());
         long behind = client == null ? -1 : client.highestEvicted - question.session();
-        return behind < 0 ? question.session() : question.session() + (behind / STEP + 1) * STEP;
+        long usable = behind < 0 ? question.session() : question.session() + (behind / STEP + 1) * STEP;
+        while (client != null && client.sessions.containsKey(usable) && client.isEvicted(usable)) {
+            usable += STEP;
+        }
+        return usable;
     }
 
     /**

@@ -93,6 +93,13 @@ class SessionTableTest {
         assertThat(table.isEvicted(id(4, 1))).isTrue();
     }
 
+    @Test
+    void aClosedIdIsNotOfferedAsUsable() {
+        executeAndClose(5);
+
+        assertThat(schedule(table.usableSession(id(5, RequestId.QUESTION)), 1)).isEqualTo(EXECUTE);
+    }
+
     private void executeAndClose(long session) {
         execute(session, 1);
         schedule(session, 2);

@@ -104,9 +104,7 @@ final class Caller {
 
     private <T> CompletableFuture<T> sendIdempotent(Function<Later, CompletableFuture<T>> call, int attempts) {
         return send(call)
-                .exceptionallyCompose(failure -> attempts > 1
-                                && cause(failure) instanceof InvocationException e
-                                && (e.reason() == Reason.SESSION_EVICTED || e.reason() == Reason.NUMBER_TOO_OLD)
+                .exceptionallyCompose(failure -> attempts > 1 && isForgotten(failure)
                         ? sendIdempotent(call, attempts - 1)
                         : CompletableFuture.failedFuture(failure));
     }
@@ -155,6 +153,11 @@ final class Caller {
             }
             throw e;
         }
+    }
+
+    static boolean isForgotten(Throwable failure) {
+        return cause(failure) instanceof InvocationException e
+                && (e.reason() == Reason.SESSION_EVICTED || e.reason() == Reason.NUMBER_TOO_OLD);
     }
 
     /** Whether the same call may succeed later. */

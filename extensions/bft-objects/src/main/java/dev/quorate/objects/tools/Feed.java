@@ -24,6 +24,7 @@ final class Feed<K, V> implements AutoCloseable {
     private final Entries<K, V> entries;
     private final Span<K> span;
     private final SharedWatch<K, V> shared;
+    private final boolean mayTellPast;
 
     /** The first answer that this thread has not taken. */
     private SharedWatch<K, V>.Answer unread;
@@ -42,6 +43,12 @@ final class Feed<K, V> implements AutoCloseable {
         this.span = span;
         this.shared = caller.crowd().watch(caller.client(), entries, span);
         this.unread = shared.coming();
+        this.mayTellPast = !shared.isNew();
+    }
+
+    /** Whether it has joined the watch of another thread, and so may report changes from before it was made. */
+    boolean mayTellPast() {
+        return mayTellPast;
     }
 
     boolean hasBegun() {
@@ -97,7 +104,7 @@ final class Feed<K, V> implements AutoCloseable {
         }
         hasBegun = true;
         isAsking = false;
-        return new Changes<>(changes, hasGap);
+        return new Changes<>(hasGap ? List.of() : changes, hasGap);
     }
 
     /** Skips all answers so far, and reports a gap in their place. */

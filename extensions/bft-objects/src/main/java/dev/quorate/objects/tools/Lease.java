@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Something that this client holds for a while: a lock, a permit, an item of a queue. Thread-safe.
@@ -40,6 +41,12 @@ public final class Lease implements AutoCloseable {
 
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private final AtomicBoolean isKept = new AtomicBoolean();
+
+    /** The {@link #end} at which its loss was reported last. */
+    private final AtomicLong reportedEnd = new AtomicLong(-1);
+
+    /** What has kept the renewal that is due from arriving. */
+    private volatile String obstacle;
 
     Lease(Caller caller, ObjectId id, UUID ticket, Turn turn, Duration duration, long asked) {
         this.caller = caller;
@@ -118,40 +125,40 @@ public final class Lease implements AutoCloseable {
 
     /** Counted from the lease's end, so that a slow answer does not shorten the time for the next renewal. */
     private void planRenewal() {
-        renewAt(end - duration.toNanos() * 2 / 3, "this process or the cluster was too slow");
+        obstacle = "this process or the cluster was too slow";
+        at(end - duration.toNanos() * 2 / 3, this::renewInBackground);
+        at(end, this::reportIfLost);
     }
 
-    /** @param whyLate what to report if the lease has ended by then */
-    private void renewAt(long time, String whyLate) {
-        caller.waiter().later(Math.max(0, time - caller.waiter().now()), () -> {
-            if (isHeld()) {
-                renewInBackground();
-            } else {
-                stopKeeping(whyLate);
-            }
-        });
+    private void at(long time, Runnable action) {
+        caller.waiter().later(Math.max(0, time - caller.waiter().now()), action);
     }
 
     private void renewInBackground() {
+        if (!isHeld()) {
+            isKept.set(false);
+            reportIfLost();
+            return;
+        }
         long began = caller.waiter().now();
         var unused = sendRenewal().whenComplete((isRenewed, failure) -> {
             if (failure == null && isRenewed) {
                 planRenewal();
             } else if (failure == null) {
-                stopKeeping("the cluster has ended it");
+                obstacle = "the cluster has ended it";
+                reportIfLost();
             } else {
+                obstacle = Caller.cause(failure).getMessage();
                 // A refusal is repeated at the usual pace: the permission may come back.
-                renewAt(
-                        began + (Caller.isPassing(failure) ? RETRY_NANOS : duration.toNanos() / 3),
-                        Caller.cause(failure).getMessage());
+                at(began + (Caller.isPassing(failure) ? RETRY_NANOS : duration.toNanos() / 3), this::renewInBackground);
             }
         });
     }
 
-    private void stopKeeping(String why) {
-        isKept.set(false);
-        if (!isReleased.get()) {
-            caller.warn("Lost the lease of the " + id + " with fencing number " + fencing() + ": " + why);
+    private void reportIfLost() {
+        long ended = end;
+        if (!isHeld() && !isReleased.get() && reportedEnd.getAndSet(ended) != ended) {
+            caller.warn("Lost the lease of the " + id + " with fencing number " + fencing() + ": " + obstacle);
         }
     }
 
@@ -166,8 +173,8 @@ public final class Lease implements AutoCloseable {
                 release(Fate.RETURNED);
             } catch (InvocationException e) {
                 if (Caller.isPassing(e)) { // Releases reports the others.
-                    caller.warn(
-                            "The " + id + " is not released yet, and the release will be repeated: " + e.getMessage());
+                    caller.warn("The " + id + " with fencing number " + fencing()
+                            + " is not released yet, and the release will be repeated: " + e.getMessage());
                 }
             }
         }

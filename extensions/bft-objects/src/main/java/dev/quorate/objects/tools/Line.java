@@ -36,8 +36,10 @@ final class Line {
     private final Use use;
     private final Optional<Typed<?>> typed;
     private final Duration lease;
-    private final UUID ticket;
+
     private final Crowd.Place inCrowd;
+    private UUID ticket;
+
     /** The latest call, while the replicas may have this ticket. Otherwise null. */
     private CompletableFuture<Turn> asking;
     /** Null unless it is the first of this client's waiters. */
@@ -64,6 +66,7 @@ final class Line {
                 } catch (InvocationException e) {
                     if (e.reason() == Reason.RESULT_TOO_LARGE && typed.isPresent()) {
                         WorkQueue.reject(caller, use.id(), ticket, e);
+                        startOver();
                     } else if (!Caller.isPassing(e) || Waiter.nanos(wait) == 0) {
                         throw e;
                     }
@@ -116,6 +119,13 @@ final class Line {
             leaseWaiter.close();
             leaseWaiter = null;
         }
+    }
+
+    /** Takes a new ticket, because the rejection of the old one's item may be repeated. */
+    private void startOver() {
+        stopWatching();
+        ticket = waiter.newTicket();
+        asking = null;
     }
 
     /** Leases that have run out may be what is in the way, and a refused call cannot end them. */

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Gives up the leases and places of one {@link Toolbox}. A release that fails is repeated until it arrives or the client closes: even
@@ -34,16 +35,28 @@ final class Releases {
 
     /** Ends with the first attempt. The result is false if the replicas did not have the ticket any more. */
     CompletableFuture<Boolean> send(Release release) {
-        return caller.sendIdempotent(calls -> calls.release(release.id, release.ticket, release.fencing, release.fate))
-                .whenComplete((wasThere, failure) -> {
-                    if (failure != null
-                            && !(Caller.isPassing(failure) && repeatLater(release))
-                            && release.fencing != ToolboxCalls.ANY) {
-                        caller.warn("Cannot release the " + release.id
-                                + ", so others have to wait until its lease runs out: "
-                                + Caller.cause(failure).getMessage());
-                    }
-                });
+        return attempt(release).whenComplete((wasThere, failure) -> {
+            if (failure != null
+                    && !(Caller.isPassing(failure) && repeatLater(release))
+                    && release.fencing != ToolboxCalls.ANY) {
+                caller.warn("Cannot release the " + release.id + " with fencing number " + release.fencing
+                        + ", so others have to wait until its lease runs out: "
+                        + Caller.cause(failure).getMessage());
+            }
+        });
+    }
+
+    /** If only a repetition of a DONE finds no ticket, the first call may have removed the item. So its failure stands. */
+    private CompletableFuture<Boolean> attempt(Release release) {
+        Function<ToolboxCalls.Later, CompletableFuture<Boolean>> call =
+                calls -> calls.release(release.id, release.ticket, release.fencing, release.fate);
+        CompletableFuture<Boolean> first = caller.send(call);
+        return first.exceptionallyCompose(failure -> Caller.isForgotten(failure)
+                ? caller.sendIdempotent(call)
+                        .thenCompose(wasThere -> wasThere || release.fate != Fate.DONE
+                                ? CompletableFuture.completedFuture(wasThere)
+                                : first)
+                : first);
     }
 
     /** Returns false if too many wait. */

@@ -146,7 +146,9 @@ public final class SharedMap<V> {
                 if (told.isEmpty()) {
                     break;
                 } else if (told.get().hasGap() || !told.get().changes().isEmpty()) {
-                    known = latest(told.get()).filter(value -> value.version() >= seen);
+                    // If the key is absent, no version shows whether a change is from before this call.
+                    boolean isCurrent = seen > 0 || !feed.mayTellPast();
+                    known = latest(told.get()).filter(value -> isCurrent && value.version() >= seen);
                     known = known.isPresent() ? known : read(key, deadline);
                 }
             }

@@ -70,6 +70,11 @@ final class SharedWatch<K, V> {
         return coming;
     }
 
+    /** Whether no thread has asked for anything yet. */
+    boolean isNew() {
+        return !coming.isAsked.get() && !hasBegun();
+    }
+
     boolean hasBegun() {
         return watch.get() != null;
     }
