@@ -31,8 +31,9 @@ import java.util.stream.Collectors;
  *                          an empty line, and the next configuration
  * </pre>
  *
- * <p>In version 2, the requests after {@code up-to} are refused, so that they use up their numbers. Version 1 drops them. A decision that
- * gives up no batch is written in version 1, which earlier releases read, too.
+ * <p>In version 2, the requests after {@code up-to} are refused, so that they use up their numbers, and a refused call keeps its
+ * key's outcome. Version 1 drops those requests, and ignores keys. Below level 4, a decision that gives up no batch is written in version 1,
+ * which earlier releases read, too.
  */
 public final class Decision {
     private static final Pattern TEXT = Pattern.compile(
@@ -95,7 +96,7 @@ public final class Decision {
     }
 
     private final SignedChange signed;
-    private final boolean refusesTheRest;
+    private final boolean endsEveryCall;
     private final long epoch;
     private final Terms terms;
     private final NumberRanges changes;
@@ -110,7 +111,7 @@ public final class Decision {
             throw new IllegalArgumentException("not a decision of this release");
         }
         this.signed = signed;
-        refusesTheRest = text.group().startsWith("quorate-decision 2");
+        endsEveryCall = text.group().startsWith("quorate-decision 2");
         epoch = Long.parseLong(text.group(1));
         terms = new Terms(
                 Arrays.stream(text.group(3).split(",", -1))
@@ -133,10 +134,10 @@ public final class Decision {
             SequenceNumber end,
             Digest state,
             Bytes configuration,
-            boolean refusesTheRest) {
+            boolean endsEveryCall) {
         String text = String.join(
                 "\n",
-                "quorate-decision " + (refusesTheRest ? 2 : 1),
+                "quorate-decision " + (endsEveryCall ? 2 : 1),
                 "epoch " + ended.code(),
                 "up-to " + terms.upTo().orElseThrow().value(),
                 "refuse " + terms.refusals().stream().map(Refusal::toString).collect(Collectors.joining(",")),
@@ -191,9 +192,9 @@ public final class Decision {
         return state;
     }
 
-    /** Whether the requests after the last executed position are refused, and not dropped. */
-    boolean refusesTheRest() {
-        return refusesTheRest;
+    /** Whether it is in version 2. */
+    boolean endsEveryCall() {
+        return endsEveryCall;
     }
 
     Bytes configuration() {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -85,12 +86,12 @@ public final class KeyedCalls {
 
     /** Executes an operation, unless its key has an outcome already. Passes on every operation that has no key. */
     public byte[] execute(Operation operation, Execution execution) throws Exception {
-        return execute(operation, execution, hasRights);
+        return execute(operation, execution, id -> room(operation, id));
     }
 
-    /** See {@link ReplicatedService#answerRefused}. Rights are not checked, because that check may be what has halted the replicas. */
+    /** See {@link ReplicatedService#answerRefused}. The refusal is kept even for a client without room: the log bounds how many there are. */
     byte[] refuse(Operation operation, OperationRefusedException refusal) throws Exception {
-        if (!operation.rules().has(Versions.Feature.LASTING_OUTCOMES) || !hasKey(operation)) {
+        if (!hasKey(operation)) {
             throw refusal;
         }
         return execute(
@@ -98,7 +99,7 @@ public final class KeyedCalls {
                 call -> {
                     throw refusal;
                 },
-                any -> true);
+                id -> Long.MAX_VALUE);
     }
 
     static void warnOfLostOutcome(Operation refused) {
@@ -115,14 +116,18 @@ public final class KeyedCalls {
         return request(operation).flatMap(KeyedFormat.Request::call).isPresent();
     }
 
-    private byte[] execute(Operation operation, Execution execution, Predicate<Operation> rights) throws Exception {
+    private byte[] execute(Operation operation, Execution execution, ToLongFunction<Bytes> roomOf) throws Exception {
         Optional<KeyedFormat.Request> request = request(operation);
-        advanceClock(operation, request.isPresent());
+        advanceClock(
+                operation,
+                request.isPresent()
+                        && (operation.rules().limits().get(Limit.KEYED_CALL_MIB) > 0
+                                || outcomes(service.state()).totals().entries() > 0));
         if (request.isEmpty()) {
             return execution.execute(operation);
         }
         Bytes id = KeptOutcomes.id(operation.client(), request.get().key());
-        long room = room(operation, id, rights);
+        long room = roomOf.applyAsLong(id);
         expire(operation, isFull(id, room) ? EXPIRED_WHEN_FULL : EXPIRED_FOR_EACH_CALL);
         Optional<Bytes> kept = outcomes(service.state()).find(id);
         if (request.get().call().isEmpty()) {
@@ -164,10 +169,10 @@ public final class KeyedCalls {
     }
 
     /** How many bytes of outcomes the client may have. Its rights are checked only when they matter. */
-    private long room(Operation operation, Bytes id, Predicate<Operation> rights) {
+    private long room(Operation operation, Bytes id) {
         boolean isLimited = operation.rules().has(Versions.Feature.LASTING_OUTCOMES)
                 && isFull(id, BYTES_WITHOUT_RIGHTS)
-                && !rights.test(operation);
+                && !hasRights.test(operation);
         long usual = (long) operation.rules().limits().get(Limit.KEYED_CALL_MIB) << 20;
         return isLimited ? Math.min(usual, BYTES_WITHOUT_RIGHTS) : usual;
     }

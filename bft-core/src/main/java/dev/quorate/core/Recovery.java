@@ -181,10 +181,10 @@ public final class Recovery implements Closeable {
                     + backups.stable().value()
                     + ". Add the backup of a store that has its state, or restore the cluster");
         }
-        boolean givesUp = backups.position().isAfter(last);
-        boolean refusesTheRest = given.map(Decision::refusesTheRest).orElse(givesUp);
-        ClusterConfig next =
-                next(log.run(last, refusesTheRest ? backups.position() : last, terms::refuses), terms.revoked());
+        boolean needsVersion2 =
+                backups.position().isAfter(last) || inForce.versions().has(Versions.Feature.LASTING_OUTCOMES);
+        boolean endsEveryCall = given.map(Decision::endsEveryCall).orElse(needsVersion2);
+        ClusterConfig next = next(log.run(last, endsEveryCall, terms::refuses), terms.revoked());
         // The parties' files may differ in addresses, and their releases in comments.
         Bytes configuration = given.filter(
                         decision -> decision.next(inForce).fingerprint().equals(next.fingerprint()))
@@ -198,9 +198,9 @@ public final class Recovery implements Closeable {
                 end.end(),
                 end.root(),
                 configuration,
-                refusesTheRest);
+                endsEveryCall);
         isAsProposedHere =
-                refusesTheRest == givesUp && reached.next(inForce).toYaml().equals(next.toYaml());
+                endsEveryCall == needsVersion2 && reached.next(inForce).toYaml().equals(next.toYaml());
         return reached;
     }
 
@@ -231,9 +231,14 @@ public final class Recovery implements Closeable {
         return backups.stable();
     }
 
-    /** The calls that the decision refuses or gives up, once the log has been executed. A key that has an outcome already keeps it. */
+    /** The calls that the decision refuses or gives up, once the log has been executed. */
     public List<NamedCall> refused() {
         return log.refused();
+    }
+
+    /** Those of the {@link #refused} calls whose key already had an outcome. That outcome stays, and their callers get it. */
+    public List<NamedCall> repeated() {
+        return log.repeated();
     }
 
     /** The results that the decision changes, once the log has been executed. */

@@ -243,12 +243,11 @@ class KeyedCallsTest {
                 new OperationRefusedException("decided"));
     }
 
-    @Test
-    void fromLevel4OnADecisionsRefusalIsAnOutcomeAndReplacesNone() throws Exception {
-        assertThatThrownBy(() -> refuse("a")).hasMessage("decided");
-        assertThat(service.state().size()).isZero();
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void aDecisionsRefusalIsAnOutcomeAndReplacesNone(int level) throws Exception {
         call(0, "a", "1");
-        raiseLevel();
+        rules = new CallRules(level, rules.limits());
 
         assertThat(refuse("a")).containsExactly(1);
         assertThatThrownBy(() -> refuse("b")).hasMessage("decided");
@@ -276,5 +275,23 @@ class KeyedCallsTest {
         now = now.plusMillis(1);
         assertThat(outcome("a")).isEmpty();
         assertThat(service.keyed.withoutOutcomes(service.state()).size()).isOne();
+    }
+
+    @Test
+    void aDecisionsRefusalIsKeptForAClientWithoutRoom() throws Exception {
+        raiseLevel();
+        call(0, "a", "3000000");
+        call(0, "b", "3000000");
+
+        assertThatThrownBy(() -> refuse("c")).hasMessage("decided");
+        assertThat(outcome("c")).isPresent();
+    }
+
+    @Test
+    void aClusterWithoutRoomForOutcomesKeepsNoClock() {
+        rules = new CallRules(4, rules.limits().with(Limit.KEYED_CALL_MIB, 0));
+
+        assertThatThrownBy(() -> call(0, "a", "1")).hasMessage(KeyedCalls.OVER_QUOTA);
+        assertThat(service.state().size()).isZero();
     }
 }

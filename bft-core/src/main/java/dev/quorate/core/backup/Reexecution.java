@@ -85,14 +85,17 @@ public final class Reexecution implements Closeable {
                 backups.machine());
     }
 
-    /** Executes the log up to {@code last}, and refuses all later requests up to {@code numbered}. Returns the configuration after it, with a change that was ordered there. */
-    public ClusterConfig run(
-            SequenceNumber last, SequenceNumber numbered, BiPredicate<ClientId, SequenceNumber> refused)
+    /**
+     * Executes the log up to {@code last}. Returns the configuration after it, with a change that was ordered there.
+     *
+     * @param endsEveryCall whether later requests are refused and not dropped, and refused calls keep their keys' outcomes
+     */
+    public ClusterConfig run(SequenceNumber last, boolean endsEveryCall, BiPredicate<ClientId, SequenceNumber> refused)
             throws IOException {
         try {
             Seeding.install(backups, replay, service, temporary, progress);
-            replay.refuse(refused.or((client, at) -> at.isAfter(last)));
-            outcome = replay.run(last, numbered, progress);
+            replay.refuse(refused.or((client, at) -> at.isAfter(last)), endsEveryCall);
+            outcome = replay.run(last, endsEveryCall ? backups.position() : last, progress);
             return outcome.config();
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -102,6 +105,11 @@ public final class Reexecution implements Closeable {
     /** On any thread. */
     public Optional<NamedCall> runningCall() {
         return replay.runningCall();
+    }
+
+    /** See {@link Replay#repeated}. */
+    public List<NamedCall> repeated() {
+        return replay.repeated();
     }
 
     /** After {@link #run}: the requests that were refused or given up. */

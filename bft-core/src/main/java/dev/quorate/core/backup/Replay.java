@@ -14,6 +14,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.runtime.OfflineParts;
 import dev.quorate.core.service.ServiceRunner;
@@ -64,6 +65,8 @@ final class Replay {
     private final NavigableMap<SequenceNumber, List<NamedCall>> changed = new TreeMap<>();
     private final NavigableMap<SequenceNumber, List<Path>> sources = new TreeMap<>();
     private final List<NamedCall> refused = new ArrayList<>();
+    private final List<NamedCall> repeated = new ArrayList<>();
+    private BiPredicate<ClientId, SequenceNumber> refusals = (client, at) -> false;
 
     /** Empty if the tail is that of a replica's own store. */
     private final Optional<BackupSet> backups;
@@ -91,8 +94,9 @@ final class Replay {
     }
 
     /** See {@link Execution#refuse}. */
-    void refuse(BiPredicate<ClientId, SequenceNumber> requests) {
-        service.refuse(requests);
+    void refuse(BiPredicate<ClientId, SequenceNumber> requests, boolean keepsOutcomes) {
+        refusals = requests;
+        service.refuse(requests, keepsOutcomes);
         parts.execution.refuse((request, at) -> {
             // A session that stayed open could evict another one, whose calls were acknowledged.
             boolean isRefused = request.kind() != Request.Kind.CLOSE && requests.test(request.client(), at);
@@ -106,6 +110,18 @@ final class Replay {
     /** The requests that were refused so far, in their order. */
     List<NamedCall> refused() {
         return List.copyOf(refused);
+    }
+
+    /** Those of the refused requests that got the earlier outcome of their key. */
+    List<NamedCall> repeated() {
+        return List.copyOf(repeated);
+    }
+
+    private void noteIfRepeated(Operation call, Result result) {
+        if (refusals.test(call.client(), call.sequenceNumber())
+                && !result.equals(Result.refusedByDecision(call.rules().maxResultBytes()))) {
+            repeated.add(service.named(call, false));
+        }
     }
 
     private NamedCall named(Request request, SequenceNumber at) {
@@ -218,9 +234,11 @@ final class Replay {
                 List<Digest> digests = new ArrayList<>(List.of(ReplayCheck.NONE));
                 call(execute, event -> {
                     Event.Executed executed = requireExecuted(event);
-                    executed.results()
-                            .forEach(
-                                    result -> digests.add(ReplayCheck.extend(digests.get(digests.size() - 1), result)));
+                    for (Result result : executed.results()) {
+                        int index = digests.size() - 1;
+                        noteIfRepeated(execute.operations().get(index), result);
+                        digests.add(ReplayCheck.extend(digests.get(index), result));
+                    }
                     parts.execution.complete(executed, View.ZERO).ifPresent(atCheckpoint::add);
                     parts.effects.take(); // Nobody gets the replies.
                 });

@@ -18,6 +18,7 @@ final class BudgetWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(BudgetWarnings.class);
 
     private final Map<Limit, Long> counts = new EnumMap<>(Limit.class);
+    private final Map<Limit, Long> largestLogged = new EnumMap<>(Limit.class);
 
     private Function<Operation, NamedCall> names =
             operation -> new NamedCall(operation.sequenceNumber(), operation.client(), "", false);
@@ -26,11 +27,12 @@ final class BudgetWarnings {
         this.names = names;
     }
 
-    /** Logs the 1st, 2nd, 4th, 8th and so on for each limit: clients can cause any number of them. */
+    /** Clients can cause any number of them. So this logs the 1st, 2nd, 4th and so on for each limit, and each that is a tenth larger than those. */
     void onEnded(Operation operation, Budget budget) {
         budget.forEachHalfSpent((limit, used) -> {
             long count = counts.merge(limit, 1L, Long::sum);
-            if (Long.bitCount(count) == 1) {
+            if (Long.bitCount(count) == 1 || used > largestLogged.get(limit) * 1.1) {
+                largestLogged.merge(limit, used, Math::max);
                 LOG.warn(
                         "A call has used more than half of its budget: {} of {}={}, in {}. This is number {} of such calls. Make the call smaller,"
                                 + " or raise the limit, before any replica changes its version of Java. {}",

@@ -79,6 +79,8 @@ public final class ServiceRunner {
     /** Only a replay outside of a replica refuses calls. */
     private BiPredicate<ClientId, SequenceNumber> isRefused = (client, at) -> false;
 
+    private boolean tellsOfRefusals;
+
     /** For a service in version 0. */
     public ServiceRunner(ReplicatedService service, Limits limits) {
         this(service, limits, 0);
@@ -112,9 +114,14 @@ public final class ServiceRunner {
         rules = next;
     }
 
-    /** From now on, the calls of these clients at these positions end without running, because administrators have decided so. */
-    public void refuse(BiPredicate<ClientId, SequenceNumber> refused) {
+    /**
+     * From now on, the calls of these clients at these positions end without running, because administrators have decided so.
+     *
+     * @param tellsService whether they go to {@link ReplicatedService#answerRefused}
+     */
+    public void refuse(BiPredicate<ClientId, SequenceNumber> refused, boolean tellsService) {
         isRefused = refused;
+        tellsOfRefusals = tellsService;
     }
 
     /** What the latest calls have done. */
@@ -303,9 +310,15 @@ public final class ServiceRunner {
     private Result execute(Operation operation) {
         try {
             if (isRefused.test(operation.client(), operation.sequenceNumber())) {
-                byte[] reason =
-                        Result.refusedByDecision(rules.maxResultBytes()).value().toArray();
-                return result(service.answerRefused(operation, new OperationRefusedException(reason)), operation);
+                Result refusal = Result.refusedByDecision(rules.maxResultBytes());
+                return tellsOfRefusals
+                        ? result(
+                                service.answerRefused(
+                                        operation,
+                                        new OperationRefusedException(
+                                                refusal.value().toArray())),
+                                operation)
+                        : refusal;
             }
             return result(service.execute(operation), operation);
         } catch (FailedAssertionException e) {

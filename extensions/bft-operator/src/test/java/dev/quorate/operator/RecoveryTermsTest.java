@@ -170,4 +170,63 @@ class RecoveryTermsTest {
             assertThat(Notebook.run(2, "sign", folder(), sent)).contains(sent.toString(), "altered on its way");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"3", "4"})
+    @Tag("long")
+    void aRepetitionThatIsGivenUpGetsTheOutcomeOfItsKey(int level) throws Exception {
+        try (TestCluster cluster =
+                cluster().versions(new Versions(level, 0)).manualStart().open()) {
+            for (int number = 0; number < cluster.config().n(); number++) {
+                cluster.start(number, new Notebook(number));
+            }
+            BftClient once = new CallKey("order").on(cluster.client(0));
+            var first = Notebook.call(once, "draw");
+            awaitExecuted(cluster, 1);
+            var repetition = Notebook.call(once, "draw");
+            awaitExecuted(cluster, 2);
+            cluster.killAll();
+            Notebook.run(0, "backup", folder(), backup(), "--stores");
+            Notebook.run(0, "recover", folder(), backup(), "--up-to", 1, "--accept-changes", "1-2");
+            cluster.startAll(() -> new Notebook(0));
+
+            assertThat(first.get()).isEqualTo("drawn0");
+            assertThat(repetition.get()).isEqualTo("drawn0");
+        }
+    }
+
+    private static void awaitExecuted(TestCluster cluster, long position) {
+        cluster.await(
+                "position " + position,
+                () -> cluster.replicas().stream()
+                        .allMatch(replica -> replica.status().executed().value() >= position));
+    }
+
+    @Test
+    @Tag("long")
+    void aBackupIsNoDecisionWhateverClientsHaveWritten() throws Exception {
+        try (TestCluster cluster = cluster().replicas(1).open()) {
+            Notebook.call(cluster.client(0), "quorate-decision 1").get();
+            callThriceAndKill(cluster);
+        }
+
+        Notebook.run(0, "recover", folder(), backup());
+    }
+
+    @Test
+    @Tag("long")
+    void aRefusedRepetitionIsReportedToKeepItsOutcome() throws Exception {
+        try (TestCluster cluster = cluster().replicas(1).open()) {
+            BftClient once = new CallKey("order").on(cluster.client(0));
+            Notebook.call(once, "paid").get();
+            Notebook.call(once, "paid").get();
+            callThriceAndKill(cluster);
+
+            String report = Notebook.run(0, "recover", folder(), backup(), "--refuse", "0@2");
+            cluster.startAll();
+
+            assertThat(Notebook.call(once, "paid").get()).isEqualTo("paid");
+            assertThat(report).contains("keep the earlier outcome of their key");
+        }
+    }
 }

@@ -5,7 +5,6 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -54,9 +53,7 @@ final class Database implements Closeable {
         Path current = directory.resolve("CURRENT");
         boolean isNew = Directories.list(directory, Directories.TABLE).isEmpty()
                 && Directories.list(directory, Directories.WAL).isEmpty();
-        if (isNew) {
-            Files.deleteIfExists(current); // A creation that ended before its first WAL would count as corrupt.
-        } else if (!PrivateFiles.exists(current)) {
+        if (!isNew && !PrivateFiles.exists(current)) {
             throw corruption(current + " is missing"); // Creating a database here would delete the records.
         }
         options.setCreateIfMissing(isNew);

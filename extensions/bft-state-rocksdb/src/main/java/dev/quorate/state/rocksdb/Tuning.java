@@ -37,11 +37,10 @@ final class Tuning implements AutoCloseable {
     }
 
     private Options options(boolean verifyWals) {
-        // The first option notices a synced WAL that is missing or cut short. But with one column family, RocksDB
-        // begins a WAL
-        // without syncing the one before. With the second option, each WAL records where its predecessor ended, so that
-        // a loss of power
-        // leaves no hole (MaybeVerifyPredecessorWALInfo in db/log_reader.cc). The Java binding has no setters for them.
+        // The first option notices a synced WAL that is missing or cut short. But with one column family,
+        // RocksDB begins a WAL without syncing the one before. With the second option, each WAL records where
+        // its predecessor ended, so that a loss of power leaves no hole (MaybeVerifyPredecessorWALInfo in
+        // db/log_reader.cc). The Java binding has no setters for them.
         Properties named = new Properties();
         named.setProperty("track_and_verify_wals_in_manifest", String.valueOf(verifyWals));
         named.setProperty("track_and_verify_wals", String.valueOf(verifyWals));

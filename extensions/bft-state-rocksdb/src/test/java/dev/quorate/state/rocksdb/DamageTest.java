@@ -243,15 +243,16 @@ class DamageTest {
     }
 
     @Test
-    void aCreationThatEndedBeforeItsFirstWalIsNoDamage() throws Exception {
+    void aCreationThatEndedBeforeItsFirstWalBeginsAgain() throws Exception {
         Directories.delete(current);
         open();
         close();
         Files.delete(file(".log"));
 
         open();
+        write(engine, 0, BATCH, true);
 
-        assertThat(current.resolveSibling("old")).doesNotExist();
+        assertThat(readable(BATCH)).isEqualTo(BATCH);
     }
 
     /** The power fails just after a second WAL has begun. The first one ends at a record's border, or within the next record. */
@@ -279,5 +280,22 @@ class DamageTest {
             assertThat(readable(ALL + 2 * BATCH)).isEqualTo(ALL + BATCH);
             assertThat(engine.get(text("later")).isPresent()).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aManifestWhoseTablesAndWalAreAllGoneIsDamage(boolean keepsMark) throws Exception {
+        for (String kind : List.of(Directories.TABLE, Directories.WAL)) {
+            for (Path lost : Directories.list(current, kind)) {
+                Files.delete(lost);
+            }
+        }
+        if (!keepsMark) {
+            Files.delete(current.resolve("SYNCED"));
+        }
+
+        open();
+
+        assertThat(current.resolveSibling("old")).exists();
     }
 }
