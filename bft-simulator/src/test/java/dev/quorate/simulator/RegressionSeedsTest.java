@@ -193,7 +193,7 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void anEpochMayEndWhileAFinishedBackupWaitsForItsConfirmations() {
-        run(Simulation.ofRegisters().protocol(PBFT).manyChanges(), 187);
+        run(Simulation.ofRegisters().protocol(PBFT).manyChanges(), 35);
 
         requireSituation("backup outlasts its epoch");
     }
@@ -221,7 +221,7 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void overdueStartsKeepNoIdleClusterTalking() {
-        run(Simulation.ofRegisters().protocol(PBFT).manyChanges(), 317);
+        run(Simulation.ofRegisters().protocol(MINBFT).manyChanges(), 59);
 
         requireSituation("backup sends a STARTS because CHECKPOINTs are overdue");
         requireSituation("idle cluster");

@@ -7,11 +7,15 @@ import java.util.List;
 
 /** In some runs, a replica is down while it is removed or replaced. The others may restart before it is back, and so forget it. */
 public final class Absences {
+    /** The other faults often hold a change up until they end, so the absence outlasts them. */
+    private static final long TIME_FOR_CHANGE_NANOS = 3_000_000_000L;
+
     private Absences() {}
 
     public static RunPlan add(Seed seed, RunPlan plan) {
         Randomness random = seed.stream("swarm: absences");
-        if (!plan.hasRoomForFaults() || !random.chance(0.3)) {
+        // The floods of faulty clients would make the longer run costly.
+        if (!plan.hasRoomForFaults() || plan.byzantineClients() > 0 || !random.chance(0.3)) {
             return plan;
         }
         for (PlannedChange change : plan.changes()) {
@@ -21,8 +25,9 @@ public final class Absences {
             if (part >= 0) {
                 // The one that the change picks, unless an earlier change has moved the ids.
                 Peer leaver = plan.machines().get((change.value() + part) % plan.replicas());
-                long phase = plan.faultPhaseNanos();
-                RunPlan absent = plan.withFault(Fault.Kind.CRASH, change.atNanos(), phase, List.of(leaver), 0);
+                long phase = plan.faultPhaseNanos() + TIME_FOR_CHANGE_NANOS;
+                RunPlan absent = plan.with(draft -> draft.faultPhaseNanos = phase)
+                        .withFault(Fault.Kind.CRASH, change.atNanos(), phase, List.of(leaver), 0);
                 return random.chance(0.6)
                         ? absent
                         : absent.withFault(
