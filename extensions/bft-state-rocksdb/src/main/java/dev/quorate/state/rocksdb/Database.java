@@ -5,6 +5,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class Database implements Closeable {
         NumberFile mark = new NumberFile(directory.resolve("SYNCED"));
         Database database = new Database(tuning.options(), mark);
         try {
-            database.recover(directory);
+            database.recover(directory, tuning);
             database.compactor = new Compactor(database.db, directory);
             database.compactor.start();
             return database;
@@ -49,12 +50,14 @@ final class Database implements Closeable {
         }
     }
 
-    private void recover(Path directory) throws IOException, RocksDBException {
+    private void recover(Path directory, Tuning tuning) throws IOException, RocksDBException {
         Path current = directory.resolve("CURRENT");
         boolean isNew = Directories.list(directory, Directories.TABLE).isEmpty()
                 && Directories.list(directory, Directories.WAL).isEmpty();
         if (!isNew && !PrivateFiles.exists(current)) {
             throw corruption(current + " is missing"); // Creating a database here would delete the records.
+        } else if (isNew && PrivateFiles.exists(current) && hasNoWrites(directory, tuning)) {
+            Files.delete(current); // RocksDB takes a creation that ended before its first WAL for corrupt.
         }
         options.setCreateIfMissing(isNew);
         options.setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
@@ -73,6 +76,13 @@ final class Database implements Closeable {
             db = RocksDB.open(options, directory.toString());
         }
         requireSyncedWrites(db);
+    }
+
+    private static boolean hasNoWrites(Path directory, Tuning tuning) throws RocksDBException {
+        try (Options lenient = tuning.lenientOptions();
+                RocksDB trial = RocksDB.openReadOnly(lenient, directory.toString())) {
+            return trial.getLatestSequenceNumber() == 0;
+        }
     }
 
     private void requireSyncedWrites(RocksDB recovered) throws IOException, RocksDBException {

@@ -243,7 +243,7 @@ class DamageTest {
     }
 
     @Test
-    void aCreationThatEndedBeforeItsFirstWalBeginsAgain() throws Exception {
+    void aCreationThatEndedBeforeItsFirstWalIsNoDamage() throws Exception {
         Directories.delete(current);
         open();
         close();
@@ -253,6 +253,7 @@ class DamageTest {
         write(engine, 0, BATCH, true);
 
         assertThat(readable(BATCH)).isEqualTo(BATCH);
+        assertThat(current.resolveSibling("old")).doesNotExist();
     }
 
     /** The power fails just after a second WAL has begun. The first one ends at a record's border, or within the next record. */
