@@ -10,6 +10,7 @@ import dev.quorate.gateway.json.Mappings;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -78,10 +79,25 @@ final class CallRoute {
         Object values =
                 arguments.reader().apply(request.body().length == 0 ? Json.object() : Json.read(request.body()));
         byte[] operation = call.encoder().apply((Object[]) values);
-        BftClient caller = key(request).map(key -> key.on(client)).orElse(client);
+        Optional<BftClient> keyed = key(request).map(key -> key.on(client));
         return request.when(
-                call.isReadOnly() ? caller.read(operation) : caller.invoke(operation),
+                call.isReadOnly()
+                        ? repeatIfForgotten(() -> client.read(operation))
+                        : keyed.map(once -> repeatIfForgotten(() -> once.invoke(operation)))
+                                .orElseGet(() -> client.invoke(operation)),
                 answer -> new Route.Reply(Json.write(decode(answer))));
+    }
+
+    /** The client repeats no call that would lose its turn by that. But the gateway's callers are unrelated, and need no order. */
+    private static CompletableFuture<byte[]> repeatIfForgotten(Supplier<CompletableFuture<byte[]>> send) {
+        CompletableFuture<byte[]> first = send.get();
+        return Watchable.cancelling(
+                first,
+                first.exceptionallyCompose(failure -> failure instanceof InvocationException e
+                                && (e.reason() == InvocationException.Reason.SESSION_EVICTED
+                                        || e.reason() == InvocationException.Reason.NUMBER_TOO_OLD)
+                        ? send.get()
+                        : first));
     }
 
     /** Throws a {@link Problem} if the method has not returned, or its result cannot be read. */

@@ -130,6 +130,18 @@ class RoutesTest {
     }
 
     @Test
+    void aCallWithAKeyIsRepeatedIfItsResultIsForgotten() {
+        ScriptedClient client = scripted();
+        CompletableFuture<Route.Reply> reply = call("transfer", PAY, "order");
+        client.calls
+                .remove()
+                .completeExceptionally(new InvocationException(InvocationException.Reason.NUMBER_TOO_OLD, "why"));
+
+        assertThat(reply).isNotDone();
+        assertThat(client.calls).hasSize(1);
+    }
+
+    @Test
     void anAnswerThatCannotBeReadIsNoRefusal() {
         ScriptedClient client = scripted();
         CompletableFuture<Route.Reply> reply = call("transfer", PAY);

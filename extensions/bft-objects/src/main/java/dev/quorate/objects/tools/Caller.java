@@ -114,6 +114,11 @@ final class Caller {
         return join(send(call));
     }
 
+    /** Sends a call that only reads, and waits for its result. */
+    <T> T read(Function<Later, CompletableFuture<T>> call) {
+        return join(sendIdempotent(call));
+    }
+
     private List<Mover> movers() {
         return Stream.of(Leases.class, Maps.class, dev.quorate.objects.tools.legacy.Counters.class)
                 .map(earlier -> ObjectClient.of(earlier, Mover.class, client))

@@ -23,7 +23,7 @@ public final class Ownership {
 
     /** The owner; empty if the object has none, or does not exist. Needs {@link Permission#READ}. */
     public Optional<ClientId> owner() {
-        return caller.call(calls -> calls.owner(use.id())).map(ClientId::new);
+        return caller.read(calls -> calls.owner(use.id())).map(ClientId::new);
     }
 
     /**

@@ -74,7 +74,7 @@ public final class Permits {
 
     /** The current holders, in order of arrival. More than 500 take several calls. */
     public List<Holder> heldBy() {
-        return Caller.join(caller.sendIdempotent(this::allHolders)).holders();
+        return caller.read(this::allHolders).holders();
     }
 
     private CompletableFuture<Holders> allHolders(ToolboxCalls.Later calls) {

@@ -62,7 +62,7 @@ public final class SharedMap<V> {
      * @throws IllegalArgumentException if it was written with a type that this client cannot read
      */
     public Optional<Versioned<V>> get(String key) {
-        return caller.call(calls -> calls.get(name, stored(key))).map(this::decode);
+        return caller.read(calls -> calls.get(name, stored(key))).map(this::decode);
     }
 
     /**
@@ -123,7 +123,7 @@ public final class SharedMap<V> {
         for (boolean hasMore = true; hasMore && all.size() < limit; ) {
             Optional<String> last = all.isEmpty() ? after : Optional.of(all.get(all.size() - 1));
             int left = limit - all.size();
-            Keys page = caller.call(calls -> calls.keys(name, last, left));
+            Keys page = caller.read(calls -> calls.keys(name, last, left));
             all.addAll(page.keys());
             hasMore = page.hasMore();
         }

@@ -143,7 +143,7 @@ public final class Toolbox {
 
     /** How much of its quota this client has used. */
     public Quota usage() {
-        return caller.call(ToolboxCalls.Later::usage);
+        return caller.read(ToolboxCalls.Later::usage);
     }
 
     /** Programs may rely on null as the name of an object with leases: it stands for "null". */
@@ -159,7 +159,7 @@ public final class Toolbox {
 
         @Override
         public long get(String name) {
-            return caller.call(calls -> calls.count(stored(name)));
+            return caller.read(calls -> calls.count(stored(name)));
         }
 
         @Override

@@ -90,12 +90,12 @@ public final class WorkQueue<T> {
 
     /** How many items are waiting, excluding those in progress and those set aside. */
     public long size() {
-        return caller.call(calls -> calls.line(id)).free();
+        return caller.read(calls -> calls.line(id)).free();
     }
 
     /** How many items were set aside, because the client that took them could not read them. Each was logged there as a warning. */
     public long rejected() {
-        return caller.call(calls -> calls.line(id)).rejected();
+        return caller.read(calls -> calls.line(id)).rejected();
     }
 
     /** Returns the {@link #rejected} items to their places in the queue, for clients that can read them. Returns how many. */

@@ -3,6 +3,7 @@ package dev.quorate.objects.tools;
 import static dev.quorate.objects.tools.Scene.MINUTE;
 import static dev.quorate.objects.tools.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.InvocationException;
@@ -76,11 +77,7 @@ class LateAnswersTest {
         WorkItem<String> item = ann.queue("jobs", String.class).take(MINUTE);
         calls.add(lost(Reason.NUMBER_TOO_OLD));
 
-        try {
-            assertThat(item.done()).isTrue();
-        } catch (InvocationException e) {
-            assertThat(e.reason()).isEqualTo(Reason.NUMBER_TOO_OLD);
-        }
+        assertThatThrownBy(item::done).hasMessage("NUMBER_TOO_OLD");
     }
 
     @Test

@@ -33,7 +33,7 @@ class LostCallsTest {
                 getClass().getClassLoader(), new Class<?>[] {BftClient.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("cluster")) {
                         throw new UnsupportedOperationException();
-                    } else if (!method.getName().equals("invoke") || failuresLeft == 0) {
+                    } else if (!List.of("invoke", "read").contains(method.getName()) || failuresLeft == 0) {
                         return method.invoke(client, arguments);
                     }
                     failuresLeft--;
@@ -77,6 +77,14 @@ class LostCallsTest {
                 .asString()
                 .contains("will be repeated")
                 .doesNotContain("\n");
+    }
+
+    @Test
+    void aReadOutlastsAnEviction() {
+        bob.counters().add("bills", 2);
+        fail(Reason.SESSION_EVICTED, 1);
+
+        assertThat(ann.counters().get("bills")).isEqualTo(2);
     }
 
     @Test
