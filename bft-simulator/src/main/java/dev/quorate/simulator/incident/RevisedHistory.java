@@ -96,8 +96,8 @@ public final class RevisedHistory implements Checker {
             return Optional.empty();
         }
         record(observation);
-        Optional<Violation> breach = show(ofProtocol, observation);
-        return judgeVouching(observation, breach).or(() -> showHistory(observation));
+        List<Violation> breaches = show(ofProtocol, observation);
+        return judgeVouching(observation, breaches).or(() -> showHistory(observation));
     }
 
     private boolean showsTheFlaw(Observation observation) {
@@ -127,15 +127,15 @@ public final class RevisedHistory implements Checker {
      * A replica that is bound to a decision has no view and no window, and its CHECKPOINT rests on the store's cell instead of a record.
      * In place of the duties about these, it may say nothing but that CHECKPOINT.
      */
-    private Optional<Violation> judgeVouching(Observation observation, Optional<Violation> breach) {
+    private Optional<Violation> judgeVouching(Observation observation, List<Violation> breaches) {
         if (observation instanceof Observation.Began began
                 && decision.filter(decided ->
                                 decided.end().isAfter(began.config().epoch().begin()))
                         .isPresent()) {
             vouching.add(began.replica());
-            return except(breach, Invariant.RESTARTS, Invariant.VIEWS_RISE);
+            return except(breaches, Invariant.RESTARTS, Invariant.VIEWS_RISE);
         } else if (observation instanceof Observation.StatusSampled status && vouching.contains(status.replica())) {
-            return except(breach, Invariant.BOUNDED_MEMORY);
+            return except(breaches, Invariant.BOUNDED_MEMORY);
         } else if (observation instanceof Observation.Began began) {
             vouching.remove(began.replica());
         } else if (observation instanceof Observation.Said said
@@ -143,15 +143,17 @@ public final class RevisedHistory implements Checker {
                 && !(said.message().message() instanceof Handover)) {
             return said.message().message() instanceof Checkpoint own
                             && own.root().equals(decision.orElseThrow().state())
-                    ? except(breach, Invariant.DURABLE_FIRST)
+                    ? except(breaches, Invariant.DURABLE_FIRST)
                     : Optional.of(Invariant.EPOCHS.violated(
                             said.replica() + " has carried out a decision, and says " + said.message()));
         }
-        return breach;
+        return except(breaches);
     }
 
-    private static Optional<Violation> except(Optional<Violation> breach, Invariant... lifted) {
-        return breach.filter(found -> Stream.of(lifted).map(Invariant::label).noneMatch(found.invariant()::equals));
+    private static Optional<Violation> except(List<Violation> breaches, Invariant... lifted) {
+        return breaches.stream()
+                .filter(found -> Stream.of(lifted).map(Invariant::label).noneMatch(found.invariant()::equals))
+                .findFirst();
     }
 
     private Optional<Violation> showHistory(Observation observation) {
@@ -160,16 +162,13 @@ public final class RevisedHistory implements Checker {
                 && done.request()
                         .map(request -> done.result().equals(withdrawn.get(request)))
                         .orElseGet(() -> done.ticket() <= lastTickets.getOrDefault(done.client(), 0L));
-        return isVoid ? Optional.empty() : show(ofHistory, observation);
+        return isVoid ? Optional.empty() : except(show(ofHistory, observation));
     }
 
-    private static Optional<Violation> show(List<Checker> checkers, Observation observation) {
-        Optional<Violation> first = Optional.empty();
-        for (Checker checker : checkers) {
-            Optional<Violation> found = checker.observe(observation);
-            first = first.isPresent() ? first : found;
-        }
-        return first;
+    private static List<Violation> show(List<Checker> checkers, Observation observation) {
+        List<Violation> found = new ArrayList<>();
+        checkers.forEach(checker -> checker.observe(observation).ifPresent(found::add));
+        return found;
     }
 
     /** Judges the results so far, with the code as it is now. */
