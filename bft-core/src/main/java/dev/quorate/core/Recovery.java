@@ -236,7 +236,7 @@ public final class Recovery implements Closeable {
         return log.refused();
     }
 
-    /** Those of the {@link #refused} calls whose key already had an outcome. That outcome stays, and their callers get it. */
+    /** Those of the {@link #refused} calls whose key already had an outcome. That outcome stays. */
     public List<NamedCall> repeated() {
         return log.repeated();
     }

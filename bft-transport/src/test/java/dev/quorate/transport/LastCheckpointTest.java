@@ -52,10 +52,9 @@ class LastCheckpointTest {
     }
 
     private void execute(int operations) throws Exception {
-        try (BftClient client = cluster.connect(0)) {
-            for (int i = 0; i < operations; i++) {
-                client.invoke(Counter.add(1)).get();
-            }
+        BftClient client = cluster.client(0); // It stays open, because closing takes a position.
+        for (int i = 0; i < operations; i++) {
+            client.invoke(Counter.add(1)).get();
         }
     }
 

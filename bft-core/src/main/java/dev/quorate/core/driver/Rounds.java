@@ -195,6 +195,8 @@ public final class Rounds {
             checks.onStall(stall);
         } else if (notice instanceof Notice.RequestExecuted done) {
             onOrdered(done.request(), done.sequenceNumber());
+        } else if (notice instanceof Notice.SessionClosed closed) {
+            onOrdered(closed.request(), closed.sequenceNumber());
         } else if (notice instanceof Notice.RequestSkipped skipped) {
             onOrdered(skipped.request(), skipped.sequenceNumber());
         }

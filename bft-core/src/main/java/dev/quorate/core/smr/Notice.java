@@ -54,6 +54,9 @@ public sealed interface Notice {
     /** A request has been executed. */
     record RequestExecuted(RequestId request, SequenceNumber sequenceNumber) implements Notice {}
 
+    /** A CLOSE has been executed. It is no call of a program, so no other notice lists it as ordered or executed. */
+    record SessionClosed(RequestId request, SequenceNumber sequenceNumber) implements Notice {}
+
     /** A request was in a batch, but was not next in its session: every replica skips it. */
     record RequestSkipped(RequestId request, SequenceNumber sequenceNumber) implements Notice {}
 

@@ -48,7 +48,7 @@ final class ListenerFeed implements ReplicaObserver {
             primary = recoveredPrimary.get();
         }
         if (event instanceof Event.Received received) {
-            if (received.message().message() instanceof Request request) {
+            if (received.message().message() instanceof Request request && request.kind() != Request.Kind.CLOSE) {
                 ReplicaListener.RequestKey arrived = named(request.id());
                 listener.post(to -> to.requestReceived(arrived));
             } else if (fetching && received.message().message() instanceof StatePart part) {

@@ -248,8 +248,15 @@ public final class Execution {
         onScheduled.accept(fresh);
         List<RequestId> requests = fresh.stream().map(Request::id).toList();
         inService.add(new InService(at, requests, answered));
-        effects.report(new Notice.BatchScheduled(at, requests));
+        effects.report(new Notice.BatchScheduled(at, answered.isEmpty() ? requests : withoutCloses(fresh)));
         effects.add(new Effect.Execute(at, operations, epochEnd.migrationAt(at)));
+    }
+
+    private static List<RequestId> withoutCloses(List<Request> requests) {
+        return requests.stream()
+                .filter(request -> request.kind() != Request.Kind.CLOSE)
+                .map(Request::id)
+                .toList();
     }
 
     /** Executes a request that is for the replica itself. */
@@ -313,7 +320,10 @@ public final class Execution {
         }
         sessions.complete(executed, requests, results);
         for (int i = 0; i < requests.size(); i++) {
-            effects.report(new Notice.RequestExecuted(requests.get(i), event.sequenceNumber()));
+            effects.report(
+                    results.get(i).outcome() == Result.Outcome.SESSION_EVICTED
+                            ? new Notice.SessionClosed(requests.get(i), event.sequenceNumber())
+                            : new Notice.RequestExecuted(requests.get(i), event.sequenceNumber()));
             replies.executed(requests.get(i), results.get(i), view);
         }
         return isWhole && window.isCheckpoint(executed) ? Optional.of(bookkeeping()) : Optional.empty();

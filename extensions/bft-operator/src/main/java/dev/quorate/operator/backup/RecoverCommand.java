@@ -289,7 +289,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 .collect(Collectors.groupingBy(call -> call, LinkedHashMap::new, Collectors.counting()))
                 .forEach((call, times) -> out.println("  " + call + (times == 1 ? "" : " (" + times + " times)")));
         if (!recovery.repeated().isEmpty()) {
-            out.println("Of those, these are repetitions, and keep the earlier outcome of their key:");
+            out.println("Of those, these reuse a key, and keep the earlier outcome of their key:");
             recovery.repeated().stream().distinct().forEach(call -> out.println("  " + call));
         }
         long checkpoint = recovery.checkpoint().value();
