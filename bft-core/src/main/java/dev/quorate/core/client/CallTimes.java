@@ -114,6 +114,7 @@ final class CallTimes {
                 .skip(f)
                 .findFirst()
                 .orElse(0L);
-        return Duration.ofNanos(Math.min(longestRetry, Math.max(Math.max(elapsed, usual()), 2 * delivery)));
+        long ordering = Math.min(usual(), retry); // The last call may have waited for the end of an outage.
+        return Duration.ofNanos(Math.min(longestRetry, Math.max(Math.max(elapsed, ordering), 2 * delivery)));
     }
 }
