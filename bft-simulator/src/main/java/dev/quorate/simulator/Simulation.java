@@ -307,6 +307,8 @@ public final class Simulation {
         if (!mild && isCommand) {
             Versions first = firstVersions(new Seed(seed));
             plan = Budgets.addForCalls(new Seed(seed), Mismatches.add(new Seed(seed), plan, first), first);
+        }
+        if (!mild && (isCommand || application.isPresent())) {
             plan = Absences.add(new Seed(seed), Budgets.addForUsigs(new Seed(seed), plan));
         }
         return plan;

@@ -1,5 +1,6 @@
 package dev.quorate.simulator;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaStatus;
@@ -25,6 +26,9 @@ final class SpentBudgets {
     /** Longer than the term of a primary, and than the grace period of a replica's health. */
     private static final long DURATION_NANOS = 15_000_000_000L;
 
+    /** A complaint of the last calls may still come, and stands for two retries. It may rightly replace the primary. */
+    private static final int RETRIES_TO_SETTLE = 5;
+
     private final World world;
     private final SimCluster cluster;
     private final FaultInjector injector;
@@ -44,6 +48,14 @@ final class SpentBudgets {
 
     /** Returns what went wrong, if anything. Afterwards the budgets are raised, and the calls still have to finish. */
     Optional<Violation> run(Stepper stepper) {
+        stepper.runUntil(
+                world.now()
+                        + RETRIES_TO_SETTLE
+                                * cluster.config()
+                                        .limits()
+                                        .period(Limit.CLIENT_RETRY)
+                                        .toNanos(),
+                () -> false);
         if (cluster.config().protocol() != Protocol.MINBFT || !hasCorrectPrimary()) {
             return Optional.empty();
         }
