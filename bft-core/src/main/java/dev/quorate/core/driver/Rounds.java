@@ -3,6 +3,7 @@ package dev.quorate.core.driver;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.CrossCheck;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
@@ -285,6 +286,9 @@ public final class Rounds {
             handle(new Event.Received(message));
         } else if (checks.listensTo(peer.id())) {
             driver.health().judge().heard(peer.id(), message.message(), roundNanos);
+            handle(new Event.Received(message));
+        } else if (message.message() instanceof Handover) {
+            // A quorum has signed it. Only in the next epoch can this replica learn that the peer was corrected.
             handle(new Event.Received(message));
         }
         source.handled(message);

@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.driver.Rounds;
 import dev.quorate.core.message.CrossCheck;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.service.CallLog;
@@ -49,6 +50,11 @@ final class CrossCheckWatch {
         if (message instanceof CrossCheck check) {
             boolean unused = contradicts(check.declarations()) ? mismatched.add(peer) : mismatched.remove(peer);
             judgeTrouble(check);
+        } else if (mismatched.contains(peer) && message instanceof Handover) {
+            world.coverage().count("replica gets a HANDOVER from a peer with other declarations");
+            if (!reachedProtocol) {
+                violated("ignores the HANDOVER of " + peer);
+            }
         } else if (mismatched.contains(peer)) {
             replica.reached(Situation.MISMATCHED_PEER_IGNORED);
             if (reachedProtocol) {
