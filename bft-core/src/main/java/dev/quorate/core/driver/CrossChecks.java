@@ -130,7 +130,7 @@ final class CrossChecks {
 
     // --- receiving
 
-    /** Whether the protocol gets what comes over the channel of this peer. */
+    /** Whether the protocol gets what comes over the channel of this peer. It gets a HANDOVER in any case. */
     boolean listensTo(ReplicaId peer) {
         return !strangers.containsKey(peer);
     }
