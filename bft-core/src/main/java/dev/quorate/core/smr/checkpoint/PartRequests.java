@@ -20,7 +20,7 @@ import java.util.function.ObjIntConsumer;
  *
  * <ul>
  *   <li>All peers are asked for the manifest, so that a silent one delays nothing and all of them keep the state. The other parts
- *       are shared out among them.
+ *       are shared out among them. Once the timeout has grown, a peer gets parts only after it has answered.
  *   <li>A peer that sends a wrong part is not asked again during this transfer.
  *   <li>A peer that answers nothing for a status interval has its parts given to others. If no peer answers, that timeout grows.
  *   <li>A peer that answers only a few requests must not stall the transfer, because the others keep the state only while they are
@@ -54,7 +54,7 @@ final class PartRequests {
 
     private boolean hasManifest;
 
-    /** The peers that have been asked for the manifest, and have not answered. */
+    /** The peers that have been asked for the manifest, and have answered nothing since. */
     private final Set<ReplicaId> askedForManifest = new TreeSet<>();
 
     /** The parts that have not been requested yet. */
@@ -122,6 +122,7 @@ final class PartRequests {
             }
         }
         if (hasManifest) {
+            peers.removeIf(peer -> patienceTicks > 1 && askedForManifest.contains(peer));
             shareOut(peers);
         } else {
             peers.stream().filter(askedForManifest::add).forEach(peer -> ask(peer, MANIFEST, true));
@@ -182,9 +183,7 @@ final class PartRequests {
     /** An expected answer has arrived, whatever it holds. */
     void onAnswer(ReplicaId peer, int part) {
         silentSince.put(peer, tick);
-        if (part == MANIFEST) {
-            askedForManifest.remove(peer);
-        }
+        askedForManifest.remove(peer);
     }
 
     void onVerified(int part) {
@@ -222,11 +221,9 @@ final class PartRequests {
 
     /** Takes their parts from silent peers. These stay marked: otherwise two silent ones would be asked in turn for ever. */
     void dropSilentPeers() {
-        Set<ReplicaId> waitedFor = new TreeSet<>();
+        Set<ReplicaId> waitedFor = new TreeSet<>(askedForManifest);
         asked.values().forEach(inquiry -> waitedFor.addAll(inquiry.of));
-        if (!hasManifest) {
-            waitedFor.addAll(askedForManifest);
-        }
+
         for (ReplicaId peer : waitedFor) {
             if (tick - silentSince.get(peer) > patienceTicks) {
                 askedForManifest.remove(peer);

@@ -166,7 +166,8 @@ public final class StateTransfer {
         if (part.content().isEmpty()) {
             requests.onUseless(peer);
         } else if (part.part() == PartRequests.MANIFEST && manifest != null) {
-            return; // Somebody else was faster.
+            requests.ask(); // Another peer was faster, but this one has shown that it is alive.
+            return;
         } else if (accept(part)) {
             requests.onVerified(part.part());
         } else {

@@ -178,6 +178,26 @@ class StateTransferStepsTest extends TestParts {
     }
 
     @Test
+    void t5DeadPeersCostOneTimeoutTogether() {
+        state = stateOf(1);
+        begin(4);
+        assertThat(asked(gives(0, 0))).containsExactly("2:1");
+        askedAtTick();
+
+        assertThat(askedAtTick()).containsExactly("0:1");
+    }
+
+    @Test
+    void t5OnceTheTimeoutHasGrownOnlyPeersThatHaveAnsweredGetParts() {
+        state = stateOf(PartRequests.PARTS_FOR_EACH_PEER + 1);
+        begin(4);
+        repeat(2, transfer::onTick);
+
+        assertThat(asked(gives(3, 0))).hasSize(16).allMatch(request -> request.startsWith("3:"));
+        assertThat(asked(gives(0, 0))).containsExactly("0:17");
+    }
+
+    @Test
     void t5APartThatIsOverdueIsAlsoAskedOfTheLeastBusyOtherPeer() {
         state = stateOf(7);
         repeat(3, transfer::onTick);
