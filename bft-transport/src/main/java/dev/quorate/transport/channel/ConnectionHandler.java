@@ -24,9 +24,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final Receiver receiver;
     private final Rejections rejections;
     private final Traffic traffic;
+    private final FirstFrame first;
     private boolean ended;
 
-    private ConnectionHandler(Connection connection, Receiver receiver, Rejections rejections, Traffic traffic) {
+    private ConnectionHandler(
+            Connection connection, Receiver receiver, FirstFrame first, Rejections rejections, Traffic traffic) {
+        this.first = first;
         this.connection = connection;
         this.receiver = receiver;
         this.rejections = rejections;
@@ -43,7 +46,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         ChannelPipeline pipeline = channel.pipeline();
         ChannelHandler last = pipeline.last();
         boolean greets = !Channels.isDialled(channel); // Whoever dialled has done so.
+        FirstFrame first = new FirstFrame(session);
         if (last instanceof ConnectionHandler former) {
+            first = former.first;
             former.end();
             greets = setup.self() instanceof Peer.OfReplica;
         }
@@ -71,8 +76,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         pipeline.replace(
                 last,
                 "connection",
-                new ConnectionHandler(connection, receiver.get(), setup.rejections(), setup.traffic()));
+                new ConnectionHandler(connection, receiver.get(), first, setup.rejections(), setup.traffic()));
         connection.setReading(true);
+        if (peer instanceof Peer.OfReplica && setup.self() instanceof Peer.OfReplica) {
+            first.of(setup.hello().session()).ifPresent(receiver.get()::received);
+        }
         // What was sent before the channel had its handler waits in the queue.
         connection.flush();
         if (peer instanceof Peer.OfReplica && setup.self() instanceof Peer.OfReplica) {
@@ -94,8 +102,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         Optional<Hello> hello = connection.peer() instanceof Peer.OfReplica ? Hello.decode(frame) : Optional.empty();
         if (hello.isPresent()) {
             ctx.pipeline().get(FrameDecoder.class).forgetPieces();
+            first.onHello(hello.get().session());
             receiver.greeted(hello.get().session());
         } else {
+            first.onFrame(frame);
             receiver.received(frame);
         }
     }
