@@ -44,6 +44,11 @@ public final class InvocationException extends RuntimeException {
         public boolean isExecuted() {
             return executed;
         }
+
+        /** Whether the cluster has forgotten the call's session or reply. A call that is safe to repeat may be repeated at once. */
+        public boolean isForgotten() {
+            return this == SESSION_EVICTED || this == NUMBER_TOO_OLD;
+        }
     }
 
     private final Reason reason;

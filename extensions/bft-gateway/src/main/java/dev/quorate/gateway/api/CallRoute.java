@@ -93,11 +93,8 @@ final class CallRoute {
         CompletableFuture<byte[]> first = send.get();
         return Watchable.cancelling(
                 first,
-                first.exceptionallyCompose(failure -> failure instanceof InvocationException e
-                                && (e.reason() == InvocationException.Reason.SESSION_EVICTED
-                                        || e.reason() == InvocationException.Reason.NUMBER_TOO_OLD)
-                        ? send.get()
-                        : first));
+                first.exceptionallyCompose(failure ->
+                        failure instanceof InvocationException e && e.reason().isForgotten() ? send.get() : first));
     }
 
     /** Throws a {@link Problem} if the method has not returned, or its result cannot be read. */

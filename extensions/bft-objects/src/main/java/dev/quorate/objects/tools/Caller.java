@@ -161,8 +161,7 @@ final class Caller {
     }
 
     static boolean isForgotten(Throwable failure) {
-        return cause(failure) instanceof InvocationException e
-                && (e.reason() == Reason.SESSION_EVICTED || e.reason() == Reason.NUMBER_TOO_OLD);
+        return cause(failure) instanceof InvocationException e && e.reason().isForgotten();
     }
 
     /** Whether the same call may succeed later. */

@@ -36,9 +36,11 @@ final class Releases {
     /** Ends with the first attempt. The result is false if the replicas did not have the ticket any more. */
     CompletableFuture<Boolean> send(Release release) {
         return attempt(release).whenComplete((wasThere, failure) -> {
-            if (failure != null
-                    && !(Caller.isPassing(failure) && repeatLater(release))
-                    && release.fencing != ToolboxCalls.ANY) {
+            if (failure == null) {
+                return;
+            }
+            boolean isRepeated = Caller.isPassing(failure) && repeatLater(release);
+            if (!isRepeated && release.fencing != ToolboxCalls.ANY) {
                 caller.warn("Cannot release the " + release.id + " with fencing number " + release.fencing
                         + ", so others have to wait until its lease runs out: "
                         + Caller.cause(failure).getMessage());
