@@ -20,7 +20,7 @@ import java.util.function.ObjIntConsumer;
  *
  * <ul>
  *   <li>All peers are asked for the manifest, so that a silent one delays nothing and all of them keep the state. The other parts
- *       are shared out among them. Once the timeout has grown, a peer gets parts only after it has answered.
+ *       are shared out among them. Once the timeout has grown, those that have answered go first.
  *   <li>A peer that sends a wrong part is not asked again during this transfer.
  *   <li>A peer that answers nothing for a status interval has its parts given to others. If no peer answers, that timeout grows.
  *   <li>A peer that answers only a few requests must not stall the transfer, because the others keep the state only while they are
@@ -66,6 +66,9 @@ final class PartRequests {
     /** The tick since which each peer has been silent. */
     private final Map<ReplicaId, Long> silentSince = new TreeMap<>();
 
+    /** The peers that have answered anything about the target. */
+    private final Set<ReplicaId> answered = new TreeSet<>();
+
     private final Set<ReplicaId> liars = new TreeSet<>();
 
     /** Peers that lack the target or did not answer. All are tried again when no other peer is left. */
@@ -96,6 +99,7 @@ final class PartRequests {
         targetSince = tick;
         hasManifest = false;
         askedForManifest.clear();
+        answered.clear();
         missing.clear();
         asked.clear();
         useless.clear();
@@ -122,7 +126,9 @@ final class PartRequests {
             }
         }
         if (hasManifest) {
-            peers.removeIf(peer -> patienceTicks > 1 && askedForManifest.contains(peer));
+            if (patienceTicks > 1) {
+                shareOut(peers.stream().filter(answered::contains).toList());
+            }
             shareOut(peers);
         } else {
             peers.stream().filter(askedForManifest::add).forEach(peer -> ask(peer, MANIFEST, true));
@@ -181,7 +187,8 @@ final class PartRequests {
     }
 
     /** An expected answer has arrived, whatever it holds. */
-    void onAnswer(ReplicaId peer, int part) {
+    void onAnswer(ReplicaId peer) {
+        answered.add(peer);
         silentSince.put(peer, tick);
         askedForManifest.remove(peer);
     }

@@ -162,12 +162,11 @@ public final class StateTransfer {
             effects.reject(RejectionReason.UNEXPECTED, received);
             return;
         }
-        requests.onAnswer(peer, part.part());
+        requests.onAnswer(peer);
         if (part.content().isEmpty()) {
             requests.onUseless(peer);
         } else if (part.part() == PartRequests.MANIFEST && manifest != null) {
-            requests.ask(); // Another peer was faster, but this one has shown that it is alive.
-            return;
+            return; // Another peer was faster.
         } else if (accept(part)) {
             requests.onVerified(part.part());
         } else {

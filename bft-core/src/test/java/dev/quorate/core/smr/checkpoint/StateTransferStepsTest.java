@@ -188,13 +188,25 @@ class StateTransferStepsTest extends TestParts {
     }
 
     @Test
-    void t5OnceTheTimeoutHasGrownOnlyPeersThatHaveAnsweredGetParts() {
+    void t5OnceTheTimeoutHasGrownPeersThatHaveAnsweredGoFirst() {
         state = stateOf(PartRequests.PARTS_FOR_EACH_PEER + 1);
         begin(4);
         repeat(2, transfer::onTick);
 
-        assertThat(asked(gives(3, 0))).hasSize(16).allMatch(request -> request.startsWith("3:"));
-        assertThat(asked(gives(0, 0))).containsExactly("0:17");
+        assertThat(asked(gives(3, 0)))
+                .hasSize(17)
+                .filteredOn(request -> !request.startsWith("3:"))
+                .containsExactly("2:17");
+    }
+
+    @Test
+    void t5AfterStartingOverThePeerThatHasAnsweredIsAskedAtOnce() {
+        state = stateOf(1);
+        begin(4);
+        gives(0, 0);
+        repeat(3, transfer::onTick);
+
+        assertThat(askedAtTick()).containsExactly("0:1");
     }
 
     @Test
