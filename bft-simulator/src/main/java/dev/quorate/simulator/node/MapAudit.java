@@ -57,7 +57,7 @@ final class MapAudit implements Checker {
     /** For each state that a peer has leased, the bound of the last release that spared it. */
     private final Map<SequenceNumber, SequenceNumber> spared = new TreeMap<>();
 
-    /** The maps that a repair has replaced. A lease spares every tree of its position. */
+    /** The maps of states that a repair or a restart has given up. A lease spares every tree of its position. */
     private final Map<MapRoot, SequenceNumber> replaced = new LinkedHashMap<>();
 
     /** The last state that it has fetched. It releases nothing while it fetches. */
@@ -110,12 +110,17 @@ final class MapAudit implements Checker {
     private void began(Event.Recovered memory) {
         isFetching = false;
         if (memory.amnesic()) {
-            states.clear();
+            replace(states);
         } else {
-            states.tailMap(memory.at(), false).clear();
+            replace(states.tailMap(memory.at(), false));
             memory.states().forEach((at, image) -> states.put(at, image.map()));
         }
         judgedAt = -1;
+    }
+
+    private void replace(Map<SequenceNumber, Optional<MapRoot>> givenUp) {
+        givenUp.forEach((at, map) -> map.ifPresent(root -> replaced.put(root, at)));
+        givenUp.clear();
     }
 
     private Optional<String> applies(Effect effect) {
@@ -130,9 +135,7 @@ final class MapAudit implements Checker {
         } else if (effect instanceof Effect.InstallState install) {
             isReinstalling = states.containsKey(install.sequenceNumber());
             // After a repair, the replica no longer holds its later states.
-            states.tailMap(install.sequenceNumber(), true)
-                    .forEach((at, map) -> map.ifPresent(root -> replaced.put(root, at)));
-            states.tailMap(install.sequenceNumber(), true).clear();
+            replace(states.tailMap(install.sequenceNumber(), true));
             judgedAt = -1;
         } else if (mayBeDamaged) {
             return Optional.empty();
