@@ -80,6 +80,15 @@ final class FetchLogTest extends Solo {
     }
 
     @Test
+    void aMessageThatOnlyWaitsIsNotAskedFor() {
+        start(2, 5);
+        on(viewChange(0, 1), viewChange(0, 2));
+        ticks(1);
+
+        assertThat(asked(on(has(1, 2)))).isEmpty();
+    }
+
+    @Test
     void aReplicaThatLacksTheStableStateAsksForNoStream() {
         start(2, 3);
         prepare(0, 5, batch(1));
