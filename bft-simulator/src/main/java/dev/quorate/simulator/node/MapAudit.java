@@ -22,7 +22,7 @@ import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.check.Words;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -58,7 +58,7 @@ final class MapAudit implements Checker {
     private final Map<SequenceNumber, SequenceNumber> spared = new TreeMap<>();
 
     /** The maps of states that a repair or a restart has given up. A lease spares every tree of its position. */
-    private final Map<MapRoot, SequenceNumber> replaced = new LinkedHashMap<>();
+    private final Set<Map.Entry<MapRoot, SequenceNumber>> replaced = new LinkedHashSet<>();
 
     /** The last state that it has fetched. It releases nothing while it fetches. */
     private SequenceNumber fetched = SequenceNumber.ZERO;
@@ -119,7 +119,7 @@ final class MapAudit implements Checker {
     }
 
     private void replace(Map<SequenceNumber, Optional<MapRoot>> givenUp) {
-        givenUp.forEach((at, map) -> map.ifPresent(root -> replaced.put(root, at)));
+        givenUp.forEach((at, map) -> map.ifPresent(root -> replaced.add(Map.entry(root, at))));
         givenUp.clear();
     }
 
@@ -197,7 +197,7 @@ final class MapAudit implements Checker {
             }
         };
         states.forEach((at, map) -> map.ifPresent(root -> visit.accept(root, at)));
-        replaced.forEach(visit);
+        replaced.forEach(map -> visit.accept(map.getKey(), map.getValue()));
         for (Bytes key : nodes) {
             // These include the roots of trees that were written between checkpoints.
             if (mayStay.test(new SequenceNumber(positionOf(key))) && hasChildren(key) && !needed.contains(key)) {
