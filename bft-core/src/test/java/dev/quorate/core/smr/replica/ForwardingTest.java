@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What replica 1 of four passes on to the primary. Its share is 16,000 bytes in a status interval. */
 class ForwardingTest extends TestParts {
     private final RequestHandler requests;
+    private long lastSession;
 
     ForwardingTest() {
         use(4, Limits.defaults());
@@ -53,6 +54,20 @@ class ForwardingTest extends TestParts {
     @Test
     void smallRequestsGoOutAtOnce() {
         assertThat(arrive(16, 3_000)).hasSize(16);
+    }
+
+    @Test
+    void aClientThatFloodsGetsOneSessionsWorthInAnInterval() {
+        assertThat(flood(0)).isEqualTo(64);
+        assertThat(flood(1)).isEqualTo(64);
+        ticks(1);
+        assertThat(flood(0)).isEqualTo(64);
+    }
+
+    /** Request 2 of ever new sessions can never be ordered. Returns how many go out. */
+    private int flood(int client) {
+        return sessionsIn(step(() -> repeat(100, () -> requests.onRequest(request(client, ++lastSession, 2)))))
+                .size();
     }
 
     @Test

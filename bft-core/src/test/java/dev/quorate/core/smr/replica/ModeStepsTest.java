@@ -79,6 +79,16 @@ class ModeStepsTest extends TestParts {
     }
 
     @Test
+    void aReplicaThatIsStillWritingTheLastStateOfItsEpochBlamesNobody() {
+        parts.pool.offer(request(0, 1, 1), 0);
+        schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, ROOT.toBytes(), Bytes.EMPTY))));
+        parts.onExecuted(new Event.Executed(seq(1), List.of()));
+        executeUpTo(4);
+
+        assertThat(ticks(200).sent(ReqViewChange.class)).isEmpty();
+    }
+
+    @Test
     void c6APrimaryThatOrdersNothingOnTheWayToTheEndIsSuspectedAndTheNextOneGetsTheFullTime() {
         schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, ROOT.toBytes(), Bytes.EMPTY))));
         parts.onExecuted(new Event.Executed(seq(1), List.of()));
