@@ -73,7 +73,7 @@ public enum Limit {
             50,
             600_000,
             "ms",
-            "how long a primary may be silent at first; its term lasts three times that"),
+            "how long a primary may be silent at first; its tenure lasts three times that"),
     CLIENT_RETRY(
             "clientRetryMillis",
             500,

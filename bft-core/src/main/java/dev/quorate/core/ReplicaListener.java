@@ -87,7 +87,7 @@ public interface ReplicaListener {
 
     /**
      * A client complains that its calls are slow, and neither this replica's service nor the load of other clients explains that. The
-     * primary is replaced when it has had its term. A complaint needs no proof, so the client may be faulty. Called once for each client
+     * primary is replaced when it has had its tenure. A complaint needs no proof, so the client may be faulty. Called once for each client
      * in a view.
      */
     default void clientComplained(ClientId client) {}

@@ -47,7 +47,7 @@ public record Trouble(Kind kind, SequenceNumber position, Optional<NamedCall> ca
         return new Trouble(kind, call.position(), Optional.of(call), "");
     }
 
-    /** One of which only the position is known. */
+    /** A trouble with a position, but no call. */
     public static Trouble at(Kind kind, SequenceNumber position) {
         return new Trouble(kind, position, Optional.empty(), "");
     }

@@ -13,7 +13,7 @@ public enum Capability {
     VIEW_CHANGE,
     /** A replica that fell behind the stable checkpoint catches up. Without it, it is not counted on any more. */
     STATE_TRANSFER,
-    /** A replica that restarts with its disk continues as itself. Without it, it is amnesic: one of the faulty ones. */
+    /** A replica that restarts with its disk continues as itself. Without it, it has lost its store: one of the faulty ones. */
     RECOVERY;
 
     private static final Set<Capability> PRESENT = Collections.unmodifiableSet(EnumSet.allOf(Capability.class));

@@ -39,7 +39,7 @@ final class Run {
 
     private static final int OPERATIONS_IN_LAST_ROUND = 5;
 
-    /** Enough for several windows, and for a slow primary to outlast its term. */
+    /** Enough for several windows, and for a slow primary to outlast its tenure. */
     private static final int OPERATIONS_UNDER_SLOWDOWNS = 20;
     /** So many of the runs without strategies end with an idle cluster. */
     private static final double SHARE_LEFT_IDLE = 0.25;

@@ -22,7 +22,7 @@ import dev.quorate.simulator.check.WatchesChecker;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.fault.Absences;
 import dev.quorate.simulator.fault.Budgets;
-import dev.quorate.simulator.fault.Hardships;
+import dev.quorate.simulator.fault.ExtraFaults;
 import dev.quorate.simulator.fault.MapRuns;
 import dev.quorate.simulator.fault.Mismatches;
 import dev.quorate.simulator.fault.RunPlan;
@@ -186,7 +186,7 @@ public final class Simulation {
     }
 
     /**
-     * Leaves out the hardships: unusual limits, a network that stays slow or broken, faults of the service, faults at
+     * Leaves out the extra faults: unusual limits, a network that stays slow or broken, faults of the service, faults at
      * protocol events, strategies, slowdowns, upgrades, backups, probes of health, and maps that were not asked for.
      * The rest of each seed's plan stays the same.
      */
@@ -282,7 +282,7 @@ public final class Simulation {
 
     private RunPlan planWith(Incident incident, Seed seed) {
         RunPlan plan = incident.adapt(Swarm.plan(seed, protocol, signatureScheme, replicas, false));
-        return MapRuns.add(seed, mild ? plan : Hardships.add(seed, plan, false), false, mild, false);
+        return MapRuns.add(seed, mild ? plan : ExtraFaults.add(seed, plan, false), false, mild, false);
     }
 
     private RunPlan usualPlan(long seed) {
@@ -290,7 +290,7 @@ public final class Simulation {
         if (slowdowns || (!mild && SlowdownRuns.isDrawn(new Seed(seed), plan))) {
             plan = SlowdownRuns.add(new Seed(seed), plan);
         } else if (!mild) {
-            plan = Hardships.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand);
+            plan = ExtraFaults.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand);
         }
         if (application.isPresent()) {
             plan = application.get().extend(new Seed(seed), plan);

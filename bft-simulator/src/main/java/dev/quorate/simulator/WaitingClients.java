@@ -33,12 +33,12 @@ import java.util.function.LongSupplier;
  * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it. docs/invariants.md derives the bound.
  */
 final class WaitingClients {
-    private static final int TIMEOUTS_IN_TERM = 3;
+    private static final int TIMEOUTS_IN_TENURE = 3;
 
     /** A client allows half a retry for a call, forgives two more, and reviews its calls once in a retry. */
     private static final int RETRIES_TO_COMPLAIN = 4;
 
-    /** A client allows four round trips and measures one. Complaints, wishes and the messages that start a term take three more. */
+    /** A client allows four round trips and measures one. Complaints, wishes and the messages that start a tenure take three more. */
     private static final int HOPS = 16;
 
     private static final int UIS_IN_TIMEOUT = 8;
@@ -159,7 +159,7 @@ final class WaitingClients {
         long timeout = cluster.correctReplicas().stream()
                 .mapToLong(replica -> 2 * replica.viewTimeout().toNanos())
                 .reduce(configured, Math::max);
-        long term = TIMEOUTS_IN_TERM * timeout;
+        long tenure = TIMEOUTS_IN_TENURE * timeout;
         long inFlight = heaviestBytes * limits.get(Limit.REQUESTS_PER_SESSION);
         long halfRetries = 2 * RETRIES_TO_COMPLAIN + inFlight / BYTES_PER_HALF_RETRY;
         long complaint = halfRetries * limits.period(Limit.CLIENT_RETRY).toNanos() / 2;
@@ -169,7 +169,7 @@ final class WaitingClients {
         long ticks = 2 * limits.period(Limit.STATUS_INTERVAL).toNanos();
         long links = HOPS * (plan.healed().minDelayNanos() + plan.healed().spreadNanos());
         double slowestClock = plan.clockRates().stream().reduce(1.0, Math::max);
-        return (long) (slowestClock * (term + timeout + complaint + ticks)) + links + 2 * ownWorkNanos(limits) + turns;
+        return (long) (slowestClock * (tenure + timeout + complaint + ticks)) + links + 2 * ownWorkNanos(limits) + turns;
     }
 
     /** The longest that a replica's service and disk need for a window of batches and a checkpoint. */

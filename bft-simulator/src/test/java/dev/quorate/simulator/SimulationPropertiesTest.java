@@ -19,7 +19,7 @@ import net.jqwik.api.statistics.Statistics;
  * seed is not a smaller run, so jqwik need not look for one: {@code simulate --shrink} does.
  */
 final class SimulationPropertiesTest {
-    /** A few ordinary seeds, and those of runs that failed once. They were recorded without hardships. */
+    /** A few ordinary seeds, and those of runs that failed once. They were recorded without extra faults. */
     @Provide
     Arbitrary<Long> regressionSeeds() {
         return Arbitraries.of(0L, 1L, 2L, 116L, 153L, 319L, 468L, 520L, 1186L, 3007L, 3686L, 4476L);

@@ -3,7 +3,7 @@ package dev.quorate.core.message;
 import dev.quorate.core.ClientId;
 
 /**
- * COMPLAINT: a client's calls are slow. It needs no proof, because it counts only when the primary has had its term. Clients send
+ * COMPLAINT: a client's calls are slow. It needs no proof, because it counts only when the primary has had its tenure. Clients send
  * it at every level: a release that does not know it drops it.
  *
  * @param lateMillis by how much the slowest recent call has exceeded the time that the client allows

@@ -26,7 +26,7 @@ final class OldCopy {
      * @param place where the others go on in this replica's stream
      */
     void requireCertifiedBefore(long place) {
-        if (place <= known || parts.mode() == Mode.LEARNING) {
+        if (place <= known || parts.mode() == Mode.REJOINING) {
             return;
         }
         known = place;

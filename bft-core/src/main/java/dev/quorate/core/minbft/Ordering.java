@@ -99,7 +99,7 @@ final class Ordering implements Proposer.Ordering {
         if (!view.equals(proposedIn) || at.isAfter(proposed)) {
             proposed = parts.window.endOf(at, prepare.digest());
             proposedIn = view;
-            proposedBytes.add(view, at, isProposedAgain(at, view) ? 0 : StreamRoom.lengthOf(prepare));
+            proposedBytes.add(view, at, isProposedAgain(at, view) ? 0 : StreamCapacity.lengthOf(prepare));
         }
     }
 
@@ -108,7 +108,7 @@ final class Ordering implements Proposer.Ordering {
      * replica a UI. The others find the same votes in the streams, unless one of these holds more than they can read.
      */
     void skipCommitted(Beginning beginning) {
-        if (streams.all().stream().anyMatch(stream -> stream.room.isOverfull())) {
+        if (streams.all().stream().anyMatch(stream -> stream.capacity.isOverfull())) {
             return;
         }
         for (SequenceNumber at = proposed(beginning.view()).next();

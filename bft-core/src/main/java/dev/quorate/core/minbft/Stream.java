@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
  * The stream of one replica: what it sends with its USIG, in the order of the counters (Veronese et al. 2013, section 4.2).
  * Every replica handles it strictly in that order, so a faulty sender cannot hide a message from some.
  *
- * <p>{@link Sender} decides which messages count. {@link Waiting} bounds those that wait, and {@link StreamRoom} the handled ones.
+ * <p>{@link Sender} decides which messages count. {@link Waiting} bounds those that wait, and {@link StreamCapacity} the handled ones.
  */
 final class Stream {
     final ReplicaId of;
@@ -36,7 +36,7 @@ final class Stream {
     /** Those of them that do not count. */
     private final NavigableSet<Long> idle = new TreeSet<>();
 
-    final StreamRoom room;
+    final StreamCapacity capacity;
 
     /** Until which stable checkpoint the store keeps each message; only those stored since the last restart. */
     final NavigableMap<Long, SequenceNumber> durableUpTo = new TreeMap<>();
@@ -53,7 +53,7 @@ final class Stream {
         this.rules = rules;
         this.sender = new Sender(rules, window);
         this.waiting = new Waiting(isOwn);
-        this.room = new StreamRoom(window, limits);
+        this.capacity = new StreamCapacity(window, limits);
     }
 
     /** The first counter that is remembered. */
@@ -70,7 +70,7 @@ final class Stream {
 
     /** Keeps a message from the store until its turn. It does not count for the limits, as perhaps nobody else has it. */
     boolean offerStored(long counter, Verified<? extends ReplicaMessage> message) {
-        waiting.makeRoomFor(message);
+        waiting.addCapacityFor(message);
         return offer(counter, message);
     }
 
@@ -126,24 +126,24 @@ final class Stream {
     }
 
     /** Whether there is room for the next message. If not, it waits. Messages of correct replicas always fit in the end. */
-    boolean hasRoomFor(Verified<? extends ReplicaMessage> said, boolean counts, Optional<Beginning> beginning) {
+    boolean hasCapacityFor(Verified<? extends ReplicaMessage> said, boolean counts, Optional<Beginning> beginning) {
         if (isOwn) {
             return true;
         } else if (!counts) {
-            return room.hasRoomForIgnored(said);
+            return capacity.hasCapacityForIgnored(said);
         }
         // The primary has no choice about what it proposes again.
         return !(said.message() instanceof MinPrepare prepare)
                 || !prepare.sequenceNumber().isAfter(beginning.orElseThrow().high())
-                || room.hasRoomFor(prepare);
+                || capacity.hasCapacityFor(prepare);
     }
 
     /** Accounts for the room that a handled message takes. */
     private void weigh(long counter, Verified<? extends ReplicaMessage> said) {
         if (idle.contains(counter) || sender.isSettled(said.message())) {
-            room.addIgnored(said);
+            capacity.addIgnored(said);
         } else if (said.message() instanceof MinPrepare prepare && sender.hasChosen(prepare)) {
-            room.add(prepare);
+            capacity.add(prepare);
         }
     }
 
@@ -151,7 +151,7 @@ final class Stream {
     void shrink(UnaryOperator<Verified<? extends ReplicaMessage>> needed) {
         log.replaceAll((counter, said) -> needed.apply(said));
         waiting.shrink(needed);
-        room.empty();
+        capacity.empty();
         log.forEach(this::weigh);
     }
 
@@ -206,13 +206,13 @@ final class Stream {
         if (!isOwn) {
             sender.settle(after);
         }
-        room.empty();
+        capacity.empty();
         log.forEach(this::weigh);
     }
 
     private void moveStart(StreamPosition position, SequenceNumber after, View lastKnown) {
         start = position.counter();
-        room.shrink();
+        capacity.shrink();
         NavigableMap<Long, Verified<? extends ReplicaMessage>> forgotten = log.headMap(start, false);
         forgotten.forEach((counter, said) -> {
             if (!idle.remove(counter)) {

@@ -30,7 +30,7 @@ final class Waiting {
     }
 
     /** Makes room for a message from the store, which perhaps nobody else has. The room goes when the message does. */
-    void makeRoomFor(Verified<?> stored) {
+    void addCapacityFor(Verified<?> stored) {
         most++;
         mostBytes += weight(stored);
     }

@@ -294,7 +294,7 @@ final class NormalCase {
     private void show(Verified<? extends ReplicaMessage> first) {
         ReplicaId signer = first.message().replica();
         if (!signer.equals(state.self)
-                && state.parts.backlog.mayGive(signer, first.frame().length())) {
+                && state.parts.catchUp.mayGive(signer, first.frame().length())) {
             state.effects.add(new Effect.Send(signer, first));
         }
     }

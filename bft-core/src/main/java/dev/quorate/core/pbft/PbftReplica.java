@@ -128,7 +128,7 @@ public final class PbftReplica extends BaseReplica {
 
     @Override
     protected void replay(Event.Recovered memory) {
-        new Recovery(state, normalCase, viewChanges).replay(memory.records());
+        new Restart(state, normalCase, viewChanges).replay(memory.records());
     }
 
     @Override
@@ -157,10 +157,10 @@ public final class PbftReplica extends BaseReplica {
             case COMMIT -> normalCase.onCommit(received.as(Commit.class));
             case VIEW_CHANGE -> viewChanges.onViewChange(received.as(ViewChange.class));
             case NEW_VIEW -> viewChanges.onNewView(received.as(NewView.class));
-            case FETCH_COMMITTED -> parts.backlog.onFetchCommitted(received.as(FetchCommitted.class), state);
+            case FETCH_COMMITTED -> parts.catchUp.onFetchCommitted(received.as(FetchCommitted.class), state);
             case COMMITTED ->
-                parts.backlog.onCommitted(received.as(Committed.class), state).forEach(state::decide);
-            case FETCH_BATCH -> parts.backlog.onFetchBatch(received.as(FetchBatch.class), state);
+                parts.catchUp.onCommitted(received.as(Committed.class), state).forEach(state::decide);
+            case FETCH_BATCH -> parts.catchUp.onFetchBatch(received.as(FetchBatch.class), state);
             case BATCH_BODY -> onBatchBody(received.as(BatchBody.class));
             case STATUS -> statuses.onStatus(received.as(Status.class));
             default -> state.effects.reject(RejectionReason.UNEXPECTED, received);
@@ -170,13 +170,13 @@ public final class PbftReplica extends BaseReplica {
     /** A NEW-VIEW proposes batches by their digests, and not everybody has them. */
     private void fetchMissing() {
         for (Slot slot : state.log.all()) {
-            slot.missing().ifPresent(digest -> parts.backlog.want(slot.sequenceNumber, digest));
+            slot.missing().ifPresent(digest -> parts.catchUp.want(slot.sequenceNumber, digest));
         }
     }
 
     private void onBatchBody(Verified<BatchBody> received) {
         BatchBody body = received.message();
-        if (prepared.onBatchBody(body) || parts.backlog.onBatchBody(received)) {
+        if (prepared.onBatchBody(body) || parts.catchUp.onBatchBody(received)) {
             state.log.find(body.sequenceNumber()).ifPresent(slot -> normalCase.onBatch(slot, body.batch()));
         }
     }

@@ -12,7 +12,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
-import dev.quorate.core.smr.execution.Backlog;
+import dev.quorate.core.smr.execution.CatchUp;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.PositionLog;
 import dev.quorate.core.smr.replica.ReplicaParts;
@@ -24,7 +24,7 @@ import dev.quorate.crypto.Digest;
 import java.util.Optional;
 
 /** What the handlers of one replica share. */
-final class PbftState implements Backlog.Log {
+final class PbftState implements CatchUp.Log {
     final ReplicaParts parts;
     final ReplicaId self;
     final QuorumSystem quorums;

@@ -19,7 +19,7 @@ import java.util.TreeSet;
  *
  * <p>Budget: to each peer one answer in each status interval, of at most {@value #OPEN_POSITIONS} positions that are
  * not committed, as many that are, and as many that only the peer has executed, whatever it asks, and of no more bytes of batches than
- * {@link dev.quorate.core.smr.execution.Backlog} may give it. Proposals {@linkplain InTransit may be on their way}, so a peer
+ * {@link dev.quorate.core.smr.execution.CatchUp} may give it. Proposals {@linkplain InTransit may be on their way}, so a peer
  * earns their bytes with each interval in which it executes nothing.
  */
 final class StatusHandler implements Retransmission.Progress {
@@ -169,7 +169,7 @@ final class StatusHandler implements Retransmission.Progress {
     private boolean sendProposal(ReplicaId peer, Slot slot) {
         Credit credit = credits.get(peer);
         int length = slot.proposalFrame.frame().length();
-        boolean fits = length <= credit.bytes && state.parts.backlog.mayGive(peer, length);
+        boolean fits = length <= credit.bytes && state.parts.catchUp.mayGive(peer, length);
         if (fits) {
             credit.bytes -= length;
             send(peer, slot.proposalFrame);

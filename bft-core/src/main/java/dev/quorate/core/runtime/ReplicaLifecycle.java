@@ -159,7 +159,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     private Optional<KnownCounter> openUsig() throws IOException {
         MessageValidator validator = new MessageValidator(config(), new MinBftRules(config()), configureUsigs());
         Optional<KnownCounter> known = store.knownCounter(new RecordReader(membership, validator));
-        if (store.isAmnesic()) {
+        if (store.hasLostStore()) {
             usig.requireRenewable(known);
             return known;
         }
@@ -183,12 +183,12 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             log.atLevel(finding.category() == Finding.Category.CUT ? Level.INFO : Level.WARN)
                     .log("{}, store: {}", self, finding);
         }
-        if (store.isAmnesic()) {
+        if (store.hasLostStore()) {
             log.warn(
                     "{} does not remember what it sent before ({}), and may contradict it: it only listens, and counts"
                             + " among the f = {} faulty replicas, until it has rejoined",
                     self,
-                    whyAmnesic(store.found().condition()),
+                    whyStoreIsLost(store.found().condition()),
                     config().f());
         } else if (setup.storage().isEmpty()) {
             log.warn(
@@ -216,7 +216,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         }
     }
 
-    private String whyAmnesic(Condition condition) {
+    private String whyStoreIsLost(Condition condition) {
         if (Seeds.isUnused(store.found())) {
             return "its store was seeded from a backup; if it never ran before, stop it, make the store again, and start it with bootstrap";
         }
@@ -267,7 +267,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         if (config().usig().isEmpty()) {
             usig.close();
             store.forgetCounter();
-        } else if (store.isAmnesic()) {
+        } else if (store.hasLostStore()) {
             usig.close(); // A replica that still rejoins needs another generation for its next REJOIN.
         } else if (!usig.isThatOf(membership)) {
             configureUsigs();
@@ -290,7 +290,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             core.service().use(CallRules.of(config()));
         }
         Optional<DecisionCell> decided = DecisionCell.in(store.found().cells())
-                .filter(cell -> !store.isAmnesic() && cell.bindsIn(config().epoch()));
+                .filter(cell -> !store.hasLostStore() && cell.bindsIn(config().epoch()));
         if (decided.isPresent()) {
             log.info("{} has carried out the administrators' decision, and waits until a quorum has", core.id());
             core = core.with(platform.afterDecision(new DecidedEnd(config(), core.id(), core.sealer(), decided.get())));

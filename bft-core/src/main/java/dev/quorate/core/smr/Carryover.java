@@ -22,12 +22,12 @@ public record Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
      *
      * @param doublings how often the view timeout has doubled
      * @param uiMillis how long a UI takes; 0 in PBFT
-     * @param term the running term; empty if the next epoch's first primary begins a new one
+     * @param tenure the running tenure; empty if the next epoch's first primary begins a new one
      */
-    public record Timing(int doublings, long uiMillis, Optional<Term> term) {}
+    public record Timing(int doublings, long uiMillis, Optional<Tenure> tenure) {}
 
-    /** A replica's term as the primary, how many status intervals of it have passed, and whether the epoch had complaints. */
-    public record Term(ReplicaId holder, long ticks, boolean hadComplaints) {}
+    /** A replica's tenure as the primary, how many status intervals of it have passed, and whether the epoch had complaints. */
+    public record Tenure(ReplicaId holder, long ticks, boolean hadComplaints) {}
 
     public Carryover {
         chunks = Collections.unmodifiableSortedMap(new TreeMap<>(chunks));

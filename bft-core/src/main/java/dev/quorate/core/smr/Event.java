@@ -34,7 +34,7 @@ public sealed interface Event {
      * @param states the states that are left and not damaged, by sequence number: it resumes from the newest, but
      *     others may need an older one, such as that of the last stable checkpoint
      * @param records what {@link Effect.Persist} kept and {@link Effect.Discard} did not discard, in the same order
-     * @param amnesic whether a message that it sent may be missing: then it has to rejoin
+     * @param hasLostStore whether a message that it sent may be missing: then it has to rejoin
      * @param first whether it never ran before, so that there is nothing to remember
      * @param metadata the named entries of the store
      * @param carryover what the replica had learned in the epoch before, if it has been running since
@@ -43,7 +43,7 @@ public sealed interface Event {
     record Recovered(
             NavigableMap<SequenceNumber, StateImage> states,
             List<Verified<? extends Message>> records,
-            boolean amnesic,
+            boolean hasLostStore,
             boolean first,
             Map<String, Bytes> metadata,
             Carryover carryover,
@@ -52,28 +52,28 @@ public sealed interface Event {
         public Recovered(
                 NavigableMap<SequenceNumber, StateImage> states,
                 List<Verified<? extends Message>> records,
-                boolean amnesic,
+                boolean hasLostStore,
                 boolean first,
                 Map<String, Bytes> metadata,
                 Carryover carryover) {
-            this(states, records, amnesic, first, metadata, carryover, new TreeMap<>());
+            this(states, records, hasLostStore, first, metadata, carryover, new TreeMap<>());
         }
 
         public Recovered(
                 NavigableMap<SequenceNumber, StateImage> states,
                 List<Verified<? extends Message>> records,
-                boolean amnesic,
+                boolean hasLostStore,
                 boolean first,
                 Map<String, Bytes> metadata) {
-            this(states, records, amnesic, first, metadata, Carryover.NONE);
+            this(states, records, hasLostStore, first, metadata, Carryover.NONE);
         }
 
         public Recovered(
                 NavigableMap<SequenceNumber, StateImage> states,
                 List<Verified<? extends Message>> records,
-                boolean amnesic,
+                boolean hasLostStore,
                 boolean first) {
-            this(states, records, amnesic, first, new TreeMap<>());
+            this(states, records, hasLostStore, first, new TreeMap<>());
         }
 
         public Recovered {
@@ -85,7 +85,7 @@ public sealed interface Event {
 
         /** The same with these handovers. */
         public Recovered with(NavigableMap<Long, List<Bytes>> earlier) {
-            return new Recovered(states, records, amnesic, first, metadata, carryover, earlier);
+            return new Recovered(states, records, hasLostStore, first, metadata, carryover, earlier);
         }
 
         /** The sequence number of the newest state; 0 if there is none. */

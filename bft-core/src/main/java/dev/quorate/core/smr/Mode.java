@@ -6,10 +6,10 @@ package dev.quorate.core.smr;
  *
  * <pre>
  *            CHANGE_VIEWS  VOTE  BLAME  READ
- * LEARNING        -         -      -      -
+ * REJOINING       -         -      -      -
  * DIVERGED       yes        -      -      -
  * BEHIND         yes       yes     -      -
- * RESTORED       yes       yes    yes     -
+ * STALE          yes       yes    yes     -
  * NORMAL         yes       yes    yes    yes
  * </pre>
  *
@@ -17,7 +17,7 @@ package dev.quorate.core.smr;
  */
 public enum Mode {
     /** The replica has forgotten what it sent, and might contradict itself. It only listens, until it has rejoined. */
-    LEARNING,
+    REJOINING,
     /** Its state is damaged, or not the one that a quorum vouches for. This lasts until the service has the right state. */
     DIVERGED,
     /**
@@ -30,7 +30,7 @@ public enum Mode {
      * After a restart or a repair: the state may be older than what the replica has acknowledged to clients. Or the epoch has
      * ended here: the next one may have begun elsewhere.
      */
-    RESTORED,
+    STALE,
     /** Nothing is missing. */
     NORMAL;
 
@@ -41,7 +41,7 @@ public enum Mode {
         /** Votes for batches and checkpoints, proposes, and begins views. */
         VOTE(BEHIND),
         /** Takes a lack of new batches for silence of the primary. */
-        BLAME(RESTORED),
+        BLAME(STALE),
         /** Answers reads that are not ordered. */
         READ(NORMAL);
 

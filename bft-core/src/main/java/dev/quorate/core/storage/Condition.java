@@ -7,12 +7,12 @@ public enum Condition {
     /** All that was ever reported durable is there. */
     INTACT,
     /**
-     * The replica is amnesic: binding records are missing, or were never durable. Nothing can be written before
+     * The replica has lost its store: binding records are missing, or were never durable. Nothing can be written before
      * {@link ReplicaStore#startOver}.
      */
     LOST,
     /**
-     * The store has started over, and {@link ReplicaStore#endRejoin} has not been called: the replica is still amnesic.
+     * The store has started over, and {@link ReplicaStore#endRejoin} has not been called: the replica still has to rejoin.
      */
     REJOINING
 }

@@ -28,10 +28,10 @@ class MutantsCheck {
     /** In these classes, as in validation, every survivor needs a reason. */
     private static final Pattern SAFETY_RULES = Pattern.compile(String.join(
             "|",
-            "pbft.(NormalCase|Slot|ViewChangeHandler|NewViewOutcome|Recovery)",
+            "pbft.(NormalCase|Slot|ViewChangeHandler|NewViewOutcome|Restart)",
             "minbft.(Ordering|Sender|Streams|ViewChanges|NewViewOutcome|StreamStarts)",
             "quorum.*",
-            "smr.*[.](Checkpoints|Backlog|EpochEnd|Rejoins|SessionTable|FastReads)",
+            "smr.*[.](Checkpoints|CatchUp|EpochEnd|Rejoins|SessionTable|FastReads)",
             "client.(ClientProtocol|PendingReads)"));
 
     private static final List<Mutant> MUTANTS = new ArrayList<>();

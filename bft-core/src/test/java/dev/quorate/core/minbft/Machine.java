@@ -131,7 +131,7 @@ final class Machine extends SteppedReplica {
 
     @Override
     protected void startOver(Event.Recovered memory) {
-        remembers = !memory.amnesic();
+        remembers = !memory.hasLostStore();
         held.clear();
         executed.clear();
         handle(new Event.ClockRead(cluster.clock()));

@@ -108,7 +108,7 @@ final class OrderingPartsTest extends StreamParts {
     /** The stream of replica 0 holds more ignored messages than another replica could read. */
     private void overfillAStream() {
         Verified<MinPast> ignored = next(new MinPast(id(0), Bytes.wrap(new byte[64 << 10])));
-        repeat(300, () -> streams.of(id(0)).room.addIgnored(ignored));
+        repeat(300, () -> streams.of(id(0)).capacity.addIgnored(ignored));
     }
 
     private Beginning firstBeginning() {

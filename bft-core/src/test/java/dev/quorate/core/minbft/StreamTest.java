@@ -234,7 +234,7 @@ final class StreamTest extends History {
                 Limits.defaults().with(Limit.WINDOW_BYTES, 1 << 20));
         Verified<? extends ReplicaMessage> large = say("past");
         int kept = 0;
-        while (stream.hasRoomFor(large, false, Optional.empty())) {
+        while (stream.hasCapacityFor(large, false, Optional.empty())) {
             stream.offer(stream.next(), large);
             stream.advance(false, Optional.empty());
             kept++;
@@ -242,7 +242,7 @@ final class StreamTest extends History {
         assertThat(kept).isEqualTo(16);
 
         stream.startFrom(new StreamPosition(2, Optional.empty()), SequenceNumber.ZERO, View.ZERO);
-        assertThat(stream.hasRoomFor(large, false, Optional.empty()))
+        assertThat(stream.hasCapacityFor(large, false, Optional.empty()))
                 .as("room again")
                 .isTrue();
     }
@@ -261,9 +261,9 @@ final class StreamTest extends History {
         handle(prepare(0, 1, batch(1, Cluster.START, most - around)));
         Optional<Beginning> beginning = Optional.of(beginning(0, 0));
 
-        assertThat(stream.hasRoomFor(prepare(0, 2, batch(2)), true, beginning)).isFalse();
+        assertThat(stream.hasCapacityFor(prepare(0, 2, batch(2)), true, beginning)).isFalse();
         Batch marks = marks(checkpoint(0, 4, fromTheBeginning(3)), checkpoint(1, 4, fromTheBeginning(3)));
-        assertThat(stream.hasRoomFor(prepare(0, 2, marks), true, beginning)).isTrue();
+        assertThat(stream.hasCapacityFor(prepare(0, 2, marks), true, beginning)).isTrue();
     }
 
     // --- where it begins

@@ -161,10 +161,10 @@ final class StreamsStepsTest extends StreamParts {
     @Test
     void x4AFullStreamGetsMoreRoomOnlyWhileNoViewBegins() {
         start();
-        StreamRoom room = streams.of(id(0)).room;
+        StreamCapacity capacity = streams.of(id(0)).capacity;
         Verified<MinPast> past = past(0);
-        while (room.hasRoomForIgnored(past)) {
-            room.addIgnored(past);
+        while (capacity.hasCapacityForIgnored(past)) {
+            capacity.addIgnored(past);
         }
         accept(past);
         streams.onTick();

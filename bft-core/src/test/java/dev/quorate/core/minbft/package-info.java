@@ -94,7 +94,7 @@
  * F13 A source of state gives a part now and then
  *     - SlowSourceTest#t5OnePartNowAndThen
  * F14 A laggard executes less than the others order
- *     - BacklogTest#t1AShortWindowDoesNotHoldItUp
+ *     - CatchUpTest#t1AShortWindowDoesNotHoldItUp
  * F15 A primary breaks its order for one backup only
  *     - OrderingTest#p7WhoHearsAPrimaryRepeatItselfGoesOnWithTheOthers
  * F16 One replica has less room left for a faulty stream than another

@@ -67,7 +67,7 @@ class AcrossEpochsTest extends FourReplicas {
         cluster.tick(PATIENCE / 2);
         assertThat(cluster.notices(Notice.ViewEntered.class)).hasSize(3);
         assertThat(cluster.status(0).view())
-                .as("replica 0 goes on with its term")
+                .as("replica 0 goes on with its tenure")
                 .isEqualTo(new View(4));
     }
 

@@ -214,7 +214,7 @@ class PbftRejoinTest extends FourReplicas {
     @DisplayName("H3 a VIEW-CHANGE from before its sender forgot everything does not count once it takes part again")
     void h3AnOldViewChangeDoesNotCount() {
         execute(3);
-        cluster.tick(30); // The term of replica 0 is over, so that replicas 1 and 2 are next.
+        cluster.tick(30); // The tenure of replica 0 is over, so that replicas 1 and 2 are next.
         cluster.restartAmnesic(3);
         cluster.tick(40);
         assertRenewed(1);

@@ -81,14 +81,14 @@ class RejoinStepsTest {
     @Test
     @DisplayName("C6 when the epoch ends for its sake it remembers all that counts in the next one")
     void c6TheEpochEndsForIt() {
-        assertThat(end(rejoin.nonce()).memory().amnesic()).isFalse();
+        assertThat(end(rejoin.nonce()).memory().hasLostStore()).isFalse();
     }
 
     /** Perhaps it was in that epoch already, and has forgotten that, too. */
     @Test
     @DisplayName("C6 when the epoch ends for an earlier life of it, or for others, it has to ask again in the next one")
     void c6TheEpochEndsForSomethingElse() {
-        assertThat(end(Digest.sha256(Bytes.EMPTY).toBytes()).memory().amnesic()).isTrue();
+        assertThat(end(Digest.sha256(Bytes.EMPTY).toBytes()).memory().hasLostStore()).isTrue();
     }
 
     /** It is shown that the epoch has ended for its REJOIN with that nonce. */

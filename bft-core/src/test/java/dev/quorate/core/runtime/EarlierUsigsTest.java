@@ -55,9 +55,9 @@ class EarlierUsigsTest {
         RealUsigs cluster = new RealUsigs(directory, "volatile");
         cluster.append(new LogEntry.Cell("usigs-of-2", CELL));
 
-        for (boolean isAmnesic : new boolean[] {false, true, true}) {
+        for (boolean hasLostStore : new boolean[] {false, true, true}) {
             try (ReplicaLifecycle replica = cluster.open()) {
-                assertThat(replica.takeFirstEvent().amnesic()).isEqualTo(isAmnesic);
+                assertThat(replica.takeFirstEvent().hasLostStore()).isEqualTo(hasLostStore);
                 assertThat(usig(replica, REJOINED)).isEqualTo(NEW);
             }
         }

@@ -52,9 +52,9 @@ final class EndedEpochs {
         return endWith(Bytes.wrap(next.toYaml().getBytes(UTF_8)));
     }
 
-    /** @param amnesic whether the replica still cannot take part */
-    static Effect.EndEpoch end(Verified<Handover> how, List<Verified<? extends Message>> past, boolean amnesic) {
-        return new Effect.EndEpoch(how, new Event.Recovered(new TreeMap<>(), past, amnesic, !amnesic));
+    /** @param hasLostStore whether the replica still cannot take part */
+    static Effect.EndEpoch end(Verified<Handover> how, List<Verified<? extends Message>> past, boolean hasLostStore) {
+        return new Effect.EndEpoch(how, new Event.Recovered(new TreeMap<>(), past, hasLostStore, !hasLostStore));
     }
 
     Verified<Handover> endWith(Bytes configuration) {

@@ -146,7 +146,7 @@ class OwnUsigTest {
 
         for (int restart = 0; restart < 2; restart++) {
             try (ReplicaLifecycle replica = cluster.open()) {
-                assertThat(replica.takeFirstEvent().amnesic()).isTrue();
+                assertThat(replica.takeFirstEvent().hasLostStore()).isTrue();
             }
         }
     }
@@ -253,7 +253,7 @@ class OwnUsigTest {
 
         try (ReplicaLifecycle replica = cluster.open()) {
             Event.Recovered first = replica.takeFirstEvent();
-            assertThat(first.amnesic()).isTrue();
+            assertThat(first.hasLostStore()).isTrue();
             assertThat(first.records()).isEmpty();
         }
     }

@@ -37,9 +37,9 @@ class ReplicaLifecycleTest {
         return new TestPlatform(usig).open(given, first.replica(1), FileStore.in(directory), bootstrap);
     }
 
-    /** @param amnesic whether the replica still cannot take part */
-    private static void end(ReplicaLifecycle replica, Verified<Handover> how, boolean amnesic) throws IOException {
-        assertThat(replica.nextEpoch(EndedEpochs.end(how, List.of(), amnesic))).isTrue();
+    /** @param hasLostStore whether the replica still cannot take part */
+    private static void end(ReplicaLifecycle replica, Verified<Handover> how, boolean hasLostStore) throws IOException {
+        assertThat(replica.nextEpoch(EndedEpochs.end(how, List.of(), hasLostStore))).isTrue();
     }
 
     private void loseCounter() {
@@ -135,18 +135,18 @@ class ReplicaLifecycleTest {
     @DisplayName("C6: who has forgotten takes part again in the epoch that began for its sake, also after a restart")
     void c6ItTakesPartAfterTheEpochThatEndedForIt() throws IOException {
         try (ReplicaLifecycle replica = start(false)) {
-            assertThat(replica.takeFirstEvent().amnesic()).isTrue();
+            assertThat(replica.takeFirstEvent().hasLostStore()).isTrue();
             end(replica, epochs.renew(), true); // For another one's sake.
-            assertThat(replica.takeFirstEvent().amnesic()).isTrue();
+            assertThat(replica.takeFirstEvent().hasLostStore()).isTrue();
         }
         try (ReplicaLifecycle replica = start(false)) {
             assertThat(replica.condition()).isEqualTo(Condition.REJOINING);
             end(replica, epochs.renew(), false);
-            assertThat(replica.takeFirstEvent().amnesic()).isFalse();
+            assertThat(replica.takeFirstEvent().hasLostStore()).isFalse();
         }
         try (ReplicaLifecycle replica = start(false)) {
             assertThat(replica.condition()).isEqualTo(Condition.INTACT);
-            assertThat(replica.takeFirstEvent().amnesic()).isFalse();
+            assertThat(replica.takeFirstEvent().hasLostStore()).isFalse();
         }
     }
 
@@ -158,10 +158,10 @@ class ReplicaLifecycleTest {
         }
         loseCounter();
         try (ReplicaLifecycle replica = start(false)) {
-            assertThat(replica.takeFirstEvent().amnesic()).isTrue();
+            assertThat(replica.takeFirstEvent().hasLostStore()).isTrue();
         }
         try (ReplicaLifecycle replica = start(false)) {
-            assertThat(replica.takeFirstEvent().amnesic()).isTrue();
+            assertThat(replica.takeFirstEvent().hasLostStore()).isTrue();
         }
     }
 }

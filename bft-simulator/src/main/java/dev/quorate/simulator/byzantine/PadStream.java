@@ -16,7 +16,7 @@ import java.util.Optional;
  * limit.
  */
 final class PadStream implements Behaviour {
-    // How replicas count ignored messages: see StreamRoom.
+    // How replicas count ignored messages: see StreamCapacity.
     private static final long QUOTA_BYTES = 16 << 20;
     private static final long QUOTA_BYTES_PER_POSITION = 4096;
     private static final long OVERHEAD_BYTES = 512;

@@ -66,7 +66,7 @@ public final class DurableFirstChecker implements Checker {
 
     private final Digest nullBatch;
     private final Map<ReplicaId, Shelf> shelves = new HashMap<>();
-    private final Set<ReplicaId> amnesic = new HashSet<>();
+    private final Set<ReplicaId> withoutStore = new HashSet<>();
     /** As which member each machine speaks, where that is not the one with its number. */
     private final Map<ReplicaId, Peer> members = new HashMap<>();
 
@@ -85,7 +85,7 @@ public final class DurableFirstChecker implements Checker {
             Shelf forgotten = shelf(restarted.replica());
             shelves.remove(restarted.replica());
             shelf(restarted.replica()).lastForgotten = forgotten.lastSaid;
-            amnesic.add(restarted.replica());
+            withoutStore.add(restarted.replica());
         } else if (observation instanceof Observation.InEpoch began) {
             ClusterConfig config = began.config();
             int quorum = Quorums.of(config).q();
@@ -94,7 +94,7 @@ public final class DurableFirstChecker implements Checker {
                     .memberAt(new Peer.OfReplica(began.replica()))
                     .ifPresent(member -> members.put(began.replica(), member));
         } else if (observation instanceof Observation.Rejoined rejoined) {
-            amnesic.remove(rejoined.replica());
+            withoutStore.remove(rejoined.replica());
         } else if (observation instanceof Observation.Kept kept) {
             if (!kept.durable()) {
                 return violation(kept.atNanos(), kept.replica(), "takes for durable what its disk has not synced");
@@ -110,7 +110,7 @@ public final class DurableFirstChecker implements Checker {
             }
         } else if (observation instanceof Observation.StateKept kept) {
             shelf(kept.replica()).states.add(kept.sequenceNumber());
-        } else if (observation instanceof Observation.Said said && !amnesic.contains(said.replica())) {
+        } else if (observation instanceof Observation.Said said && !withoutStore.contains(said.replica())) {
             return missing(shelf(said.replica()), said.message())
                     .flatMap(what -> violation(
                             said.atNanos(), said.replica(), "said " + said.message() + " before it had kept " + what));

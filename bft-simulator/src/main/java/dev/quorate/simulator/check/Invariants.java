@@ -4,7 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.wire.Batches;
-import dev.quorate.simulator.check.duty.DutyChecker;
+import dev.quorate.simulator.check.local.LocalInvariantsChecker;
 import java.util.List;
 import java.util.Set;
 
@@ -17,7 +17,7 @@ public final class Invariants {
         int checkpointInterval = config.limits().get(Limit.CHECKPOINT_INTERVAL);
         return List.of(
                 new NoHaltChecker(),
-                new DutyChecker(correctClients),
+                new LocalInvariantsChecker(correctClients),
                 new AgreementChecker(checkpointInterval),
                 new ValidityChecker(correctClients),
                 new ExactlyOnceChecker(),

@@ -51,7 +51,7 @@ public final class NoEquivocationChecker implements Checker {
     }
 
     private final Map<Speaker, Word> words = new HashMap<>();
-    private final Set<ReplicaId> amnesic = new HashSet<>();
+    private final Set<ReplicaId> withoutStore = new HashSet<>();
     /** How many messages have been observed. Several may have the same time. */
     private long observed;
 
@@ -59,10 +59,10 @@ public final class NoEquivocationChecker implements Checker {
     public Optional<Violation> observe(Observation observation) {
         if (observation instanceof Observation.Restarted restarted && !restarted.remembers()) {
             words.keySet().removeIf(speaker -> speaker.replica.equals(restarted.replica()));
-            amnesic.add(restarted.replica());
+            withoutStore.add(restarted.replica());
         } else if (observation instanceof Observation.Rejoined rejoined) {
-            amnesic.remove(rejoined.replica());
-        } else if (observation instanceof Observation.Said said && !amnesic.contains(said.replica())) {
+            withoutStore.remove(rejoined.replica());
+        } else if (observation instanceof Observation.Said said && !withoutStore.contains(said.replica())) {
             return said(said);
         }
         return Optional.empty();

@@ -186,11 +186,11 @@ public final class SmallWorlds {
     }
 
     /** A replica loses its store after it has voted. Its REJOIN meets a change of the configuration. */
-    private Script rejoin(int amnesic) {
+    private Script rejoin(int withoutStore) {
         Script script = new Script(protocol, false).openForChange(2).withCrash();
         return script.request(2)
                 .propose()
-                .loseStore(amnesic)
+                .loseStore(withoutStore)
                 .tick()
                 .tick()
                 .exchange(script.replicas(), REJOIN)

@@ -139,7 +139,7 @@ public record Fault(
             };
         }
 
-        /** Whether only {@link LastingFaults}, {@link Hardships}, {@link SlowdownRuns}, {@link Mismatches}, {@link Budgets} or {@link MapRuns} draws it. */
+        /** Whether only {@link LastingFaults}, {@link ExtraFaults}, {@link SlowdownRuns}, {@link Mismatches}, {@link Budgets} or {@link MapRuns} draws it. */
         boolean isDrawnSeparately() {
             return switch (this) {
                 case NARROW_LINKS,

@@ -328,7 +328,7 @@ public final class Swarm {
 
     private List<Fault> faults(List<FaultyReplica> faulty) {
         Randomness swarm = seed.stream("swarm: kinds of faults");
-        List<Peer> amnesic = faulty.stream()
+        List<Peer> withoutStore = faulty.stream()
                 .filter(replica -> replica.nature().forgets())
                 .map(replica -> (Peer) new Peer.OfReplica(replica.id()))
                 .toList();
@@ -338,7 +338,7 @@ public final class Swarm {
                 continue;
             }
             boolean chosen = swarm.chance(kind.loses() ? 0.4 : 0.25);
-            if (chosen && !(kind.loses() && amnesic.isEmpty())) {
+            if (chosen && !(kind.loses() && withoutStore.isEmpty())) {
                 kinds.add(kind);
             }
         }
@@ -347,7 +347,7 @@ public final class Swarm {
         for (int i = 0; i < count; i++) {
             Randomness random = seed.stream("swarm: fault", i);
             Fault.Kind kind = random.pick(kinds);
-            faults.add(fault(i, kind, kind.loses() ? List.of(random.pick(amnesic)) : group(kind, random), random));
+            faults.add(fault(i, kind, kind.loses() ? List.of(random.pick(withoutStore)) : group(kind, random), random));
         }
         faults.addAll(restarts(count));
         for (FaultyReplica replica : faulty) {

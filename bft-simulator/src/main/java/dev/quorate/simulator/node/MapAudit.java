@@ -109,7 +109,7 @@ final class MapAudit implements Checker {
 
     private void began(Event.Recovered memory) {
         isFetching = false;
-        if (memory.amnesic()) {
+        if (memory.hasLostStore()) {
             replace(states);
         } else {
             replace(states.tailMap(memory.at(), false));

@@ -120,7 +120,7 @@ public final class ReplicaWatch {
         } else if (effect instanceof Effect.EndEpoch end) {
             sent(end.handover());
             if (core.protocol().status().rejoining().isPresent()
-                    && !end.memory().amnesic()) {
+                    && !end.memory().hasLostStore()) {
                 driver.show(new Observation.Rejoined(driver.now(), machine));
             }
         } else if (effect instanceof Effect.Halt halt) {
@@ -131,8 +131,8 @@ public final class ReplicaWatch {
     private void recovered(Event.Recovered recovered) {
         long now = driver.now();
         boolean firstEpoch = config.epoch().isFirst();
-        if (!recovered.first() || recovered.amnesic() || !firstEpoch) {
-            driver.show(new Observation.Restarted(now, machine, !recovered.amnesic()));
+        if (!recovered.first() || recovered.hasLostStore() || !firstEpoch) {
+            driver.show(new Observation.Restarted(now, machine, !recovered.hasLostStore()));
         }
         if (!firstEpoch) {
             driver.show(new Observation.InEpoch(now, machine, config));

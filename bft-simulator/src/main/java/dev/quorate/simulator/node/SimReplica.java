@@ -274,11 +274,11 @@ public final class SimReplica implements SimNetwork.Node {
     /** Its process begins an epoch, after a start or after the epoch before. */
     void entered(Event.Recovered first) {
         inheritedRecords = first.records().size();
-        if (first.amnesic() && world.usigs().of(id).durability() == UsigDurability.VOLATILE) {
+        if (first.hasLostStore() && world.usigs().of(id).durability() == UsigDurability.VOLATILE) {
             world.note(Situation.COUNTER_LOST, id, "has lost the counter of its USIG");
             mayForget = true;
         }
-        if (watched && first.amnesic() && !mayForget) {
+        if (watched && first.hasLostStore() && !mayForget) {
             world.violated(Invariant.MEMORY.violated(
                     id + " finds that its store has lost something, though nothing was done to its disk"));
         }

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 
 /** A correct client that calls in a closed loop, and counts how it is served. */
 final class Caller implements SimNetwork.Node {
-    private static final long PAUSE_AROUND_PROOFS_NANOS = Rig.SECOND;
+    private static final long PAUSE_AROUND_PROOFS_NANOS = Testbed.SECOND;
 
     private final World world;
     private final Workload workload;
-    private final Wires wires;
+    private final LinkModel links;
     private final Randomness random;
     private final SessionRun driver;
     private final Bytes operation;
@@ -33,10 +33,10 @@ final class Caller implements SimNetwork.Node {
     private long failed;
     private long longestWaitNanos;
 
-    Caller(World world, ClientId id, Workload workload, Wires wires) {
+    Caller(World world, ClientId id, Workload workload, LinkModel links) {
         this.world = world;
         this.workload = workload;
-        this.wires = wires;
+        this.links = links;
         this.random = world.seed().stream("caller", id.value());
         this.driver = new SessionRun(world, id, 1, this::ended);
         this.operation = Bytes.wrap(new byte[workload.requestBytes()]);
@@ -45,7 +45,7 @@ final class Caller implements SimNetwork.Node {
     /** Begins another loop of calls. A short pause before each call keeps the clients from marching in step. */
     void callLater() {
         long pause = workload.calls() == Workload.Calls.PROOFS ? PAUSE_AROUND_PROOFS_NANOS : 0;
-        world.scheduler().after(pause + random.between(0, 2 * wires.delayNanos()), this::call);
+        world.scheduler().after(pause + random.between(0, 2 * links.delayNanos()), this::call);
     }
 
     private void call() {
@@ -64,7 +64,7 @@ final class Caller implements SimNetwork.Node {
         longestWaitNanos = Math.max(longestWaitNanos, world.now() - began.remove(ticket));
         if (result.filter(its -> its.outcome() == Result.Outcome.OK).isEmpty()) {
             failed++;
-        } else if (world.now() >= Rig.WARM_NANOS) {
+        } else if (world.now() >= Testbed.WARM_NANOS) {
             completed++;
         }
         callLater();

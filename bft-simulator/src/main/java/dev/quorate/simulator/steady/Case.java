@@ -6,23 +6,23 @@ import java.util.function.Consumer;
 /** A row of the table: a run, the reference with which it is compared, and what it has to show. */
 record Case(String name, Trial trial, Trial reference, Goal goal) {
     /** The fault of a healthy cluster. */
-    static final Consumer<Rig> NONE = rig -> {};
+    static final Consumer<Testbed> NONE = testbed -> {};
 
     /**
      * One run. Cases that have an equal one share its measurement.
      *
-     * @param fault prepares the rig before its start
+     * @param fault prepares the testbed before its start
      */
-    record Trial(Workload workload, Consumer<Rig> fault) {
+    record Trial(Workload workload, Consumer<Testbed> fault) {
         Measurement measure(Setting setting) {
-            Rig rig = new Rig(setting, workload);
-            fault.accept(rig);
-            return rig.measure();
+            Testbed testbed = new Testbed(setting, workload);
+            fault.accept(testbed);
+            return testbed.measure();
         }
     }
 
     /** A case that is compared with the same workload in a healthy cluster. */
-    Case(String name, Workload workload, Goal goal, Consumer<Rig> fault) {
+    Case(String name, Workload workload, Goal goal, Consumer<Testbed> fault) {
         this(name, new Trial(workload, fault), new Trial(workload, NONE), goal);
     }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * <p>A virtual second costs the more, the faster the links are. So cases in which primaries take turns have slower ones.
  */
 final class Cases {
-    /** A faulty primary has a term of three seconds, which leaves most of the run. */
+    /** A faulty primary has a tenure of three seconds, which leaves most of the run. */
     private static final Workload LAN = Workload.of(2, 16);
 
     /** For faults that no view change ends. */
@@ -39,7 +39,7 @@ final class Cases {
             Workload.of(1, 12).withCalls(Workload.Calls.WRITES, 128 << 10, 8).withMachines(true, 0);
 
     private static final Case.Trial SLOW_SNAPSHOTS =
-            new Case.Trial(Workload.of(5, 30), rig -> rig.holdUpServicesAtCheckpoints(2 * Rig.SECOND));
+            new Case.Trial(Workload.of(5, 30), testbed -> testbed.holdUpServicesAtCheckpoints(2 * Testbed.SECOND));
 
     private static final Goal MOST = Goal.keeps(60);
 
@@ -57,9 +57,9 @@ final class Cases {
                 new Case("healthy-lan", LAN, Goal.NO_VIEW_CHANGE, Case.NONE),
                 new Case("healthy-wan", WAN, Goal.NO_VIEW_CHANGE, Case.NONE),
                 new Case("healthy-250ms", FAR, Goal.NO_VIEW_CHANGE, Case.NONE),
-                new Case("healthy-150-to-350ms", FAR, Goal.NO_VIEW_CHANGE, rig -> {
-                    rig.wires().setDelayMillis(150);
-                    rig.wires().setJitterMillis(200);
+                new Case("healthy-150-to-350ms", FAR, Goal.NO_VIEW_CHANGE, testbed -> {
+                    testbed.links().setDelayMillis(150);
+                    testbed.links().setJitterMillis(200);
                 }),
                 new Case("healthy-16KiB-wan", BULK, Goal.NO_VIEW_CHANGE, Case.NONE),
                 new Case("healthy-slow-usigs", SLOW_USIGS, Goal.NO_VIEW_CHANGE, Case.NONE),
@@ -68,21 +68,21 @@ final class Cases {
     }
 
     private static List<Case> primaries() {
-        Consumer<Rig> justInTime = delays(Limit.CLIENT_RETRY, JUST_IN_TIME);
-        Consumer<Rig> trickles = rig -> rig.corrupt(0, new Slowdowns.Trickle());
+        Consumer<Testbed> justInTime = delays(Limit.CLIENT_RETRY, JUST_IN_TIME);
+        Consumer<Testbed> trickles = testbed -> testbed.corrupt(0, new Slowdowns.Trickle());
         Case.Trial lan = new Case.Trial(LAN, Case.NONE);
         return List.of(
-                new Case("primary-killed", CAMPUS, MOST, rig -> rig.kill(0)),
-                new Case("primary-hangs", CAMPUS, MOST, rig -> rig.hang(0)),
+                new Case("primary-killed", CAMPUS, MOST, testbed -> testbed.kill(0)),
+                new Case("primary-hangs", CAMPUS, MOST, testbed -> testbed.hang(0)),
                 new Case("primary-delays-850ms", LAN, MOST, delays(Limit.VIEW_TIMEOUT, 0.85)),
-                new Case("primary-deaf", LAN, MOST, rig -> rig.corrupt(0, new Slowdowns.Deaf())),
+                new Case("primary-deaf", LAN, MOST, testbed -> testbed.corrupt(0, new Slowdowns.Deaf())),
                 new Case("primary-trickles-a-gateway", WAN.withClients(2, 16), MOST, trickles),
                 new Case("primary-trickles-a-minority", WAN.withClients(20, 16), MOST, trickles),
                 new Case(
                         "primary-skips-a-backup",
                         LAN,
                         MOST,
-                        rig -> rig.wires()
+                        testbed -> testbed.links()
                                 .cut((from, to) -> is(from, 0) && (is(to, 1) || to instanceof Peer.OfClient))),
                 new Case("primary-just-in-time", LAN, Goal.NO_FAILURE, justInTime),
                 new Case(
@@ -93,7 +93,7 @@ final class Cases {
     }
 
     private static List<Case> backups() {
-        Consumer<Rig> hangs = rig -> rig.hang(1);
+        Consumer<Testbed> hangs = testbed -> testbed.hang(1);
         return List.of(
                 new Case("backup-hangs", LAN_BRIEFLY, MOST, hangs),
                 new Case("backup-hangs-2KiB-results", LARGE_RESULTS, MOST, hangs),
@@ -102,10 +102,10 @@ final class Cases {
                         new Case.Trial(LAN_BRIEFLY.withCalls(Workload.Calls.FAST_READS, 16, 8), hangs),
                         new Case.Trial(LAN_BRIEFLY.withCalls(Workload.Calls.ORDERED_READS, 16, 8), hangs),
                         Goal.keeps(95)),
-                new Case("backup-keeps-asking", CAMPUS, MOST, rig -> rig.corrupt(1, new Slowdowns.KeepAsking())),
+                new Case("backup-keeps-asking", CAMPUS, MOST, testbed -> testbed.corrupt(1, new Slowdowns.KeepAsking())),
                 withSlowSnapshots(
-                        "backup-keeps-asking-2s-snapshots", rig -> rig.corrupt(1, new Slowdowns.KeepAsking())),
-                new Case("backup-rejoins", METRO, MOST, rig -> rig.corrupt(1, rig.behaviour(ByzantineKind.REJOINS))),
+                        "backup-keeps-asking-2s-snapshots", testbed -> testbed.corrupt(1, new Slowdowns.KeepAsking())),
+                new Case("backup-rejoins", METRO, MOST, testbed -> testbed.corrupt(1, testbed.behaviour(ByzantineKind.REJOINS))),
                 new Case("backup-rejoins-to-lead", METRO, MOST, deafAnd(ByzantineKind.REJOINS_TO_LEAD)));
     }
 
@@ -126,15 +126,15 @@ final class Cases {
 
     /** A faulty client has each correct primary replaced, so that a faulty replica gets its turn again and again. */
     private static List<Case> together() {
-        Consumer<Rig> complains = complainsOfAllBut(replica -> replica == 1);
+        Consumer<Testbed> complains = complainsOfAllBut(replica -> replica == 1);
         return List.of(
-                new Case("client-and-killed-replica", METRO, MOST, complains.andThen(rig -> rig.kill(1))),
-                new Case("client-and-hung-replica", METRO, MOST, complains.andThen(rig -> rig.hang(1))),
+                new Case("client-and-killed-replica", METRO, MOST, complains.andThen(testbed -> testbed.kill(1))),
+                new Case("client-and-hung-replica", METRO, MOST, complains.andThen(testbed -> testbed.hang(1))),
                 new Case(
                         "client-and-deaf-replica",
                         METRO,
                         MOST,
-                        complains.andThen(rig -> rig.corrupt(1, new Slowdowns.Deaf()))),
+                        complains.andThen(testbed -> testbed.corrupt(1, new Slowdowns.Deaf()))),
                 new Case(
                         "client-and-rejoining-replica", METRO, MOST, complains.andThen(deafAnd(ByzantineKind.REJOINS))),
                 new Case(
@@ -146,10 +146,10 @@ final class Cases {
                         "client-and-f-trickling-replicas",
                         Workload.of(50, 44).withClients(2, 16),
                         Goal.NO_FAILURE,
-                        rig -> {
-                            int f = rig.config().f();
-                            IntStream.range(0, f).forEach(replica -> rig.corrupt(replica, new Slowdowns.Trickle()));
-                            rig.faultyClient().complainOf(primary -> primary >= f);
+                        testbed -> {
+                            int f = testbed.config().f();
+                            IntStream.range(0, f).forEach(replica -> testbed.corrupt(replica, new Slowdowns.Trickle()));
+                            testbed.faultyClient().complainOf(primary -> primary >= f);
                         }));
     }
 
@@ -157,14 +157,14 @@ final class Cases {
     private static List<Case> links() {
         BiPredicate<Peer, Peer> toBackup = (from, to) -> is(from, 0) && is(to, 1);
         return List.of(
-                new Case("link-to-backup-cut", CAMPUS, MOST, rig -> rig.wires().cut(toBackup)),
+                new Case("link-to-backup-cut", CAMPUS, MOST, testbed -> testbed.links().cut(toBackup)),
                 new Case(
-                        "link-to-backup-200ms", CAMPUS, MOST, rig -> rig.wires().slow(toBackup, 200)),
+                        "link-to-backup-200ms", CAMPUS, MOST, testbed -> testbed.links().slow(toBackup, 200)),
                 new Case(
                         "link-to-backup-200ms-2KiB-results",
                         LARGE_RESULTS,
                         MOST,
-                        rig -> rig.wires().slow(toBackup, 200)),
+                        testbed -> testbed.links().slow(toBackup, 200)),
                 new Case("links-1-to-50ms", Workload.of(50, 60).withClients(4, 1), Goal.keeps(90), step(1, 50)),
                 new Case("links-1-to-50ms-16KiB", BULK, Goal.keeps(90), step(1, 50)),
                 new Case("links-50-to-1ms", LAN_BRIEFLY, Goal.keeps(90), step(50, 1)));
@@ -181,7 +181,7 @@ final class Cases {
                 new Case("proofs-slow-usigs", proofs.withMachines(false, 200), Goal.waitsAtMost(1_500), Case.NONE));
     }
 
-    private static Case withSlowSnapshots(String name, Consumer<Rig> fault) {
+    private static Case withSlowSnapshots(String name, Consumer<Testbed> fault) {
         return new Case(
                 name,
                 new Case.Trial(SLOW_SNAPSHOTS.workload(), SLOW_SNAPSHOTS.fault().andThen(fault)),
@@ -189,26 +189,26 @@ final class Cases {
                 MOST);
     }
 
-    private static Consumer<Rig> delays(Limit limit, double share) {
-        return rig -> rig.corrupt(0, new Slowdowns.DelayRequests(limit, share));
+    private static Consumer<Testbed> delays(Limit limit, double share) {
+        return testbed -> testbed.corrupt(0, new Slowdowns.DelayRequests(limit, share));
     }
 
-    private static Consumer<Rig> deafAnd(ByzantineKind kind) {
-        return rig -> rig.corrupt(1, rig.behaviour(kind), new Slowdowns.Deaf());
+    private static Consumer<Testbed> deafAnd(ByzantineKind kind) {
+        return testbed -> testbed.corrupt(1, testbed.behaviour(kind), new Slowdowns.Deaf());
     }
 
-    private static Consumer<Rig> client(Consumer<FaultyClient> harm) {
-        return rig -> harm.accept(rig.faultyClient());
+    private static Consumer<Testbed> client(Consumer<FaultyClient> harm) {
+        return testbed -> harm.accept(testbed.faultyClient());
     }
 
-    private static Consumer<Rig> complainsOfAllBut(IntPredicate accomplices) {
+    private static Consumer<Testbed> complainsOfAllBut(IntPredicate accomplices) {
         return client(client -> client.complainOf(accomplices.negate()));
     }
 
-    private static Consumer<Rig> step(int fromMillis, int toMillis) {
-        return rig -> {
-            rig.wires().setDelayMillis(fromMillis);
-            rig.after(Rig.WARM_NANOS, () -> rig.wires().setDelayMillis(toMillis));
+    private static Consumer<Testbed> step(int fromMillis, int toMillis) {
+        return testbed -> {
+            testbed.links().setDelayMillis(fromMillis);
+            testbed.after(Testbed.WARM_NANOS, () -> testbed.links().setDelayMillis(toMillis));
         };
     }
 

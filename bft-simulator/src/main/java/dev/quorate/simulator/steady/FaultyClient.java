@@ -36,15 +36,15 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** The client of a {@link Rig} that is not measured. It does nothing until a case gives it one of these ways to harm the others. */
+/** The client of a {@link Testbed} that is not measured. It does nothing until a case gives it one of these ways to harm the others. */
 final class FaultyClient implements SimNetwork.Node {
     private static final Bytes SMALL = Bytes.wrap(new byte[16]);
-    private static final long PERIOD_NANOS = 20 * Rig.MILLI;
+    private static final long PERIOD_NANOS = 20 * Testbed.MILLI;
 
     /** So many periods pass after a view change, in which the requests of the last view are executed. */
     private static final int PERIODS_TO_DRAIN = 6;
 
-    private final Rig rig;
+    private final Testbed testbed;
     private final World world;
     private final ClientId id;
     private final Randomness random;
@@ -59,8 +59,8 @@ final class FaultyClient implements SimNetwork.Node {
     /** The primary that it has last tried to have replaced; -1 for none. */
     private int target = -1;
 
-    FaultyClient(Rig rig, World world, ClientId id) {
-        this.rig = rig;
+    FaultyClient(Testbed testbed, World world, ClientId id) {
+        this.testbed = testbed;
         this.world = world;
         this.id = id;
         this.random = world.seed().stream("faulty client");
@@ -69,38 +69,38 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Its requests have a right signature, and a right tag for the first primary alone. */
     void sendWrongTags() {
-        ClusterConfig config = rig.config();
+        ClusterConfig config = testbed.config();
         Identity identity = world.members().clients().get(id.value());
         List<PublicKey> keys =
                 Collections.nCopies(config.n(), config.replicas().get(0).key());
         Sealer sealer = Sealer.ofClient(
                 config, id, Adversary.signer(config, identity), Authenticators.of(config, keys, identity));
-        rig.every(PERIOD_NANOS, () -> send(sealer.seal(request(session, ++number)), this::isPrimary));
+        testbed.every(PERIOD_NANOS, () -> send(sealer.seal(request(session, ++number)), this::isPrimary));
     }
 
     /** Its requests have a wrong signature, and right tags for some replicas. */
     void sendWrongSignatures() {
         HalfBelieved forger = new HalfBelieved(world.members(), id, world.seed());
-        rig.every(PERIOD_NANOS, () -> send(forger.seal(request(session, 1), random), replica -> true));
+        testbed.every(PERIOD_NANOS, () -> send(forger.seal(request(session, 1), random), replica -> true));
     }
 
     void askOnlyBackups() {
-        rig.every(PERIOD_NANOS, () -> ask(request(session, ++number), replica -> !isPrimary(replica)));
+        testbed.every(PERIOD_NANOS, () -> ask(request(session, ++number), replica -> !isPrimary(replica)));
     }
 
     void openSessions() {
-        rig.every(PERIOD_NANOS, () -> ask(request(++session, 1), replica -> true));
+        testbed.every(PERIOD_NANOS, () -> ask(request(++session, 1), replica -> true));
     }
 
     /** Repeats one request for ever, as if it got no reply. */
     void repeatOneRequest() {
-        rig.every(5 * PERIOD_NANOS, () -> ask(request(session, 1), replica -> true));
+        testbed.every(5 * PERIOD_NANOS, () -> ask(request(session, 1), replica -> true));
     }
 
     /** Complains of each primary but its accomplices. */
     void complainOf(IntPredicate primaries) {
-        rig.every(5 * PERIOD_NANOS, () -> {
-            if (primaries.test(rig.primary())) {
+        testbed.every(5 * PERIOD_NANOS, () -> {
+            if (primaries.test(testbed.primary())) {
                 ask(new Complaint(id, 10_000, 0), replica -> true);
             }
         });
@@ -108,15 +108,15 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Keeps all its sessions busy at the primary, which therefore refuses one more. The backups wait for that one. */
     void openOneSessionTooMany() {
-        int sessions = rig.config().limits().get(Limit.SESSIONS_PER_CLIENT);
-        rig.onNotice((replica, notice) -> {
+        int sessions = testbed.config().limits().get(Limit.SESSIONS_PER_CLIENT);
+        testbed.onNotice((replica, notice) -> {
             if (notice instanceof Notice.RequestExecuted done && done.request().equals(new RequestId(id, session, 1))) {
                 target = -1;
             }
         });
-        rig.every(rig.wires().delayNanos() * 3 / 2, () -> {
-            if (target != rig.primary()) {
-                target = rig.primary();
+        testbed.every(testbed.links().delayNanos() * 3 / 2, () -> {
+            if (target != testbed.primary()) {
+                target = testbed.primary();
                 session += sessions + 1;
                 number = -PERIODS_TO_DRAIN;
             }
@@ -132,7 +132,7 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Keeps one request of the largest size under way in each of its sessions. */
     void sendLargeRequests() {
-        Bytes operation = Bytes.wrap(new byte[rig.config().limits().get(Limit.MAX_OPERATION_BYTES)]);
+        Bytes operation = Bytes.wrap(new byte[testbed.config().limits().get(Limit.MAX_OPERATION_BYTES)]);
         Map<Long, Long> numbers = new TreeMap<>();
         LongConsumer next = in ->
                 ask(new Request(new RequestId(id, in, numbers.merge(in, 1L, Long::sum)), operation), this::isPrimary);
@@ -141,16 +141,16 @@ final class FaultyClient implements SimNetwork.Node {
                 next.accept(reply.request().session());
             }
         };
-        rig.after(
-                Rig.WARM_NANOS,
-                () -> LongStream.rangeClosed(1, rig.config().limits().get(Limit.SESSIONS_PER_CLIENT))
+        testbed.after(
+                Testbed.WARM_NANOS,
+                () -> LongStream.rangeClosed(1, testbed.config().limits().get(Limit.SESSIONS_PER_CLIENT))
                         .forEach(next));
     }
 
     /** Asks for checkpoints, as for proofs. */
     void askForCheckpoints() {
-        rig.every(
-                50 * Rig.MILLI,
+        testbed.every(
+                50 * Testbed.MILLI,
                 () -> ask(
                         new Request(new RequestId(id, session, ++number), Bytes.EMPTY, Request.Kind.CHECKPOINT),
                         this::isPrimary));
@@ -158,19 +158,19 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Every ten seconds, makes a call for which the service needs two. */
     void makeSlowCalls() {
-        rig.every(10 * Rig.SECOND, () -> ask(request(session, ++number), this::isPrimary));
-        rig.onNotice((replica, notice) -> {
+        testbed.every(10 * Testbed.SECOND, () -> ask(request(session, ++number), this::isPrimary));
+        testbed.onNotice((replica, notice) -> {
             if (notice instanceof Notice.BatchScheduled batch
                     && batch.requests().stream()
                             .anyMatch(request -> request.client().equals(id))) {
                 replica.hangService();
-                rig.after(2 * Rig.SECOND, replica::resumeService);
+                testbed.after(2 * Testbed.SECOND, replica::resumeService);
             }
         });
     }
 
     private boolean isPrimary(int replica) {
-        return replica == rig.primary();
+        return replica == testbed.primary();
     }
 
     private Request request(long inSession, long withNumber) {
@@ -183,7 +183,7 @@ final class FaultyClient implements SimNetwork.Node {
 
     private void send(Verified<? extends Message> message, IntPredicate to) {
         Packet packet = new Packet(new Peer.OfClient(id), message.frame());
-        IntStream.range(0, rig.config().n())
+        IntStream.range(0, testbed.config().n())
                 .filter(to)
                 .forEach(replica -> world.network().send(packet, new Peer.OfReplica(new ReplicaId(replica))));
     }

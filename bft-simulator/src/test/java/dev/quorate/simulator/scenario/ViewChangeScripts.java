@@ -94,7 +94,7 @@ public final class ViewChangeScripts {
         assertThat(scenario.status(1).view()).isGreaterThan(third);
     }
 
-    /** V1: the first primary and its two successors are dead. Each costs a timeout, and not a whole term. */
+    /** V1: the first primary and its two successors are dead. Each costs a timeout, and not a whole tenure. */
     public static void v1DeadPrimaries(Protocol protocol, CoreFactory cores) {
         Scenario scenario =
                 Scripts.tolerating(3, protocol, cores).played(0, 1, 2).start();

@@ -66,7 +66,7 @@ public final class ClientRuntime implements BftClient {
 
     private final ClientThreads threads;
     private final EventLoop loop;
-    private final NettySession driver;
+    private final NettySession session;
     private final ClientBackups backups;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -76,16 +76,16 @@ public final class ClientRuntime implements BftClient {
             Function<ClusterConfig, List<Identity>> nextIdentities,
             TransportLimits limits,
             ClientThreads threads) {
-        long session = newSession();
-        ClientCore core = ClientCore.create(config, identity, session);
+        long sessionId = newSession();
+        ClientCore core = ClientCore.create(config, identity, sessionId);
         Rejections rejections = new Rejections(core.id().toString());
         Traffic traffic = new Traffic();
         this.threads = threads;
         this.loop = threads.next();
-        this.driver = new NettySession(loop, core, rejections);
-        this.backups = new ClientBackups(core.id(), session, driver, this::run);
+        this.session = new NettySession(loop, core, rejections);
+        this.backups = new ClientBackups(core.id(), sessionId, session, this::run);
         ClientKey key = new ClientKey(core.id(), config, identity, nextIdentities);
-        driver.start(config, new ClientSides() {
+        session.start(config, new ClientSides() {
             private boolean hasNewKey;
 
             @Override
@@ -96,7 +96,7 @@ public final class ClientRuntime implements BftClient {
             @Override
             public ClientCore core(NextEpoch next) {
                 hasNewKey = key.follow(next.cluster());
-                return ClientCore.create(next.own(), key.identity(), session);
+                return ClientCore.create(next.own(), key.identity(), sessionId);
             }
 
             @Override
@@ -107,14 +107,14 @@ public final class ClientRuntime implements BftClient {
                 Members members = Members.replicasOf(epoch);
                 ChannelSetup setup = new ChannelSetup(
                         new Peer.OfClient(core.id()),
-                        Hello.of(epoch, session),
+                        Hello.of(epoch, sessionId),
                         key.security(),
                         members,
                         epoch.epoch().equals(config.epoch()) ? limits : TransportLimits.of(epoch),
                         rejections,
                         traffic,
                         threads.helper(),
-                        connection -> driver.opened(connection, epoch.epoch()));
+                        connection -> session.opened(connection, epoch.epoch()));
                 return (hasNewKey ? Dialers.NONE : former)
                         .goOn(
                                 setup,
@@ -156,16 +156,16 @@ public final class ClientRuntime implements BftClient {
 
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {
-        return start(operation, driver::invoke);
+        return start(operation, session::invoke);
     }
 
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
-        return start(operation, driver::read);
+        return start(operation, session::read);
     }
 
     private CompletableFuture<byte[]> start(byte[] operation, BiConsumer<Bytes, CompletableFuture<byte[]>> invocation) {
-        int maxOperationBytes = driver.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
+        int maxOperationBytes = session.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
         if (operation.length > maxOperationBytes) {
             throw new IllegalArgumentException(
                     "an operation of " + operation.length + " bytes exceeds the limit maxOperationBytes, "
@@ -197,7 +197,7 @@ public final class ClientRuntime implements BftClient {
         CompletableFuture<byte[]> encoded = new CompletableFuture<>();
         CompletableFuture<StateProof> proof = new ClientFuture<>(threads);
         CompletableFuture<byte[]> unused = encoded.whenComplete((bytes, failure) -> complete(proof, bytes, failure));
-        if (!run(() -> driver.prove(query, checker, encoded))) {
+        if (!run(() -> session.prove(query, checker, encoded))) {
             proof.completeExceptionally(Failures.of(Reason.CLOSED));
         }
         return proof;
@@ -235,7 +235,7 @@ public final class ClientRuntime implements BftClient {
     private CompletableFuture<MapChanges> startWatch(KeyRange range, Optional<SequenceNumber> after, Duration wait) {
         Objects.requireNonNull(range, "range");
         CompletableFuture<MapChanges> result = new ClientFuture<>(threads);
-        if (!run(() -> driver.watch(range, after, wait, result, this::run))) {
+        if (!run(() -> session.watch(range, after, wait, result, this::run))) {
             result.completeExceptionally(Failures.of(Reason.CLOSED));
         }
         return result;
@@ -266,9 +266,9 @@ public final class ClientRuntime implements BftClient {
     @Override
     public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
         Map<ReplicaId, CompletableFuture<ReplicaStatus>> answers = new LinkedHashMap<>();
-        for (ReplicaInfo replica : driver.cluster().replicas()) {
+        for (ReplicaInfo replica : session.cluster().replicas()) {
             CompletableFuture<ReplicaStatus> answer = new ClientFuture<>(threads);
-            if (!run(() -> driver.inspect(replica.id(), answer))) {
+            if (!run(() -> session.inspect(replica.id(), answer))) {
                 answer.completeExceptionally(Failures.of(Reason.CLOSED));
             }
             answers.put(replica.id(), answer);
@@ -278,19 +278,19 @@ public final class ClientRuntime implements BftClient {
 
     @Override
     public ClusterConfig cluster() {
-        return driver.cluster();
+        return session.cluster();
     }
 
     @Override
     public CompletableFuture<ClusterConfig> change(SignedChange change) {
         int length = change.encode().length();
-        int most = driver.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
+        int most = session.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
         if (length > most) {
             throw new IllegalArgumentException("a change of the configuration is an operation, and this one has "
                     + length + " bytes: more than maxOperationBytes, " + most);
         }
         CompletableFuture<ClusterConfig> inForce = new ClientFuture<>(threads);
-        if (!run(() -> driver.change(change, inForce))) {
+        if (!run(() -> session.change(change, inForce))) {
             inForce.completeExceptionally(Failures.of(Reason.CLOSED));
         }
         return inForce;
@@ -298,7 +298,7 @@ public final class ClientRuntime implements BftClient {
 
     @Override
     public List<ReplicaId> contradicted() {
-        return driver.contradicted();
+        return session.contradicted();
     }
 
     /** Has the event loop run a task; false if this client has been closed. */
@@ -322,7 +322,7 @@ public final class ClientRuntime implements BftClient {
         }
         Promise<Void> done = loop.newPromise();
         loop.execute(() -> {
-            CompletableFuture<Void> unused = driver.close().thenRun(() -> done.setSuccess(null));
+            CompletableFuture<Void> unused = session.close().thenRun(() -> done.setSuccess(null));
         });
         if (threads.inEventLoop()) {
             Promise<Void> unused = done.addListener(ended -> threads.release());

@@ -94,9 +94,9 @@ final class RestoredTwin {
         Optional<String> field = firstDifference(fields(live), fields(restored));
         if (field.isPresent()) {
             throw new UncontainedError("After " + call + ", " + field.get()
-                    + " differs between an object that ran on and one that was restored" + ADVICE);
+                    + " differs between an object that was never restored and one that was restored" + ADVICE);
         } else if (!expected.seen().equals(actual.seen())) {
-            throw new UncontainedError(call + " gives " + expected.inWords(call) + " in an object that ran on, but "
+            throw new UncontainedError(call + " gives " + expected.inWords(call) + " in an object that was never restored, but "
                     + actual.inWords(call) + " in one that was restored" + ADVICE);
         }
     }

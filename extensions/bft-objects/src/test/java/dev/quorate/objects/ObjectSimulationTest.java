@@ -105,7 +105,7 @@ class ObjectSimulationTest {
                 .isInstanceOf(AssertionError.class)
                 .satisfies(e -> assertThat(e.getMessage())
                         .containsPattern(
-                                "(add|get)\\(.*\\) gives \\S+ in an object that ran on, but \\S+ in one that was restored")
+                                "(add|get)\\(.*\\) gives \\S+ in an object that was never restored, but \\S+ in one that was restored")
                         .containsPattern("to repeat it: run\\(\\d+\\) of the same Simulation"));
     }
 

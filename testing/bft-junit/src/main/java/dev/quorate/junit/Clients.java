@@ -16,20 +16,20 @@ import java.util.function.UnaryOperator;
 
 /** The clients that an open cluster has handed out. Thread-safe. */
 final class Clients {
-    private final Site site;
+    private final ClusterFiles clusterFiles;
     private final int timeoutMillis;
     private final Queue<BftClient> all = new ConcurrentLinkedQueue<>();
     private final Map<Integer, BftClient> shared = new ConcurrentHashMap<>();
 
-    Clients(Site site, int timeoutMillis) {
-        this.site = site;
+    Clients(ClusterFiles clusterFiles, int timeoutMillis) {
+        this.clusterFiles = clusterFiles;
         this.timeoutMillis = timeoutMillis;
     }
 
     BftClient connect(int id) {
-        ClusterConfig config = site.config();
+        ClusterConfig config = clusterFiles.config();
         ClusterConfig patient = config.withLimits(config.limits().with(Limit.CLIENT_TIMEOUT, timeoutMillis));
-        BftClient client = Site.unchecked(() -> site.folder().connect(patient, id));
+        BftClient client = ClusterFiles.unchecked(() -> clusterFiles.folder().connect(patient, id));
         all.add(client);
         return client;
     }
@@ -58,14 +58,14 @@ final class Clients {
 
     /** Signs a change with the keys in the folder, and submits it as the first client. */
     ClusterConfig change(UnaryOperator<ClusterChange> edit) {
-        ClusterConfig inForce = site.config();
+        ClusterConfig inForce = clusterFiles.config();
         ClusterConfig next = edit.apply(ClusterChange.of(inForce)).next();
         try (BftClient client = connect(inForce.clients().get(0).id().value())) {
-            return Site.unchecked(() -> {
+            return ClusterFiles.unchecked(() -> {
                 SignedChange change =
-                        SignedChange.of(inForce, next, site.folder().signers(inForce));
+                        SignedChange.of(inForce, next, clusterFiles.folder().signers(inForce));
                 ClusterConfig changed = client.change(change).join();
-                site.folder().keep(changed);
+                clusterFiles.folder().keep(changed);
                 return changed;
             });
         }

@@ -45,7 +45,7 @@ final class Replicas {
         }
     }
 
-    private final Site site;
+    private final ClusterFiles clusterFiles;
     private final Halts halts;
     private final ObjIntConsumer<Replica.Builder> options;
     private final Map<Integer, Run> latest = new ConcurrentSkipListMap<>();
@@ -56,8 +56,8 @@ final class Replicas {
     private volatile Supplier<? extends ReplicatedService> version;
     private volatile Duration clocksAhead = Duration.ZERO;
 
-    Replicas(Site site, Plan plan, Halts halts) {
-        this.site = site;
+    Replicas(ClusterFiles clusterFiles, Plan plan, Halts halts) {
+        this.clusterFiles = clusterFiles;
         this.halts = halts;
         this.options = plan.options();
         this.version = plan.service();
@@ -66,7 +66,7 @@ final class Replicas {
     Run get(int number) {
         Run run = latest.get(number);
         if (run == null) {
-            ClusterFolder.replica(site.config(), number); // Lists the numbers if there is no such replica.
+            ClusterFolder.replica(clusterFiles.config(), number); // Lists the numbers if there is no such replica.
             throw new IllegalStateException("Replica " + number + " was never started: call start(" + number + ")");
         }
         return run;
@@ -95,7 +95,7 @@ final class Replicas {
             }
             before.replica.kill(); // A replica that has halted still holds its store.
         }
-        Replica started = Site.unchecked(() -> site.folder().start(number, service, builder -> {
+        Replica started = ClusterFiles.unchecked(() -> clusterFiles.folder().start(number, service, builder -> {
             options.accept(builder, number);
             more.accept(builder);
         }));
@@ -123,7 +123,7 @@ final class Replicas {
 
     void startAll() {
         List<Integer> running = running().stream().map(run -> run.number).toList();
-        startAll(site.config().replicas().stream()
+        startAll(clusterFiles.config().replicas().stream()
                 .map(ReplicaInfo::number)
                 .filter(number -> !running.contains(number))
                 .toList());
@@ -164,7 +164,7 @@ final class Replicas {
     void stopAll() {
         for (int attempt = 1; ; attempt++) {
             running().forEach(run -> setIsolated(run, false));
-            ClusterConfig config = site.config();
+            ClusterConfig config = clusterFiles.config();
             boolean hasQuorum = running().size() >= config.protocol().quorum(config.n());
             if (hasQuorum) {
                 awaitCaughtUp();
@@ -230,7 +230,7 @@ final class Replicas {
     void awaitCaughtUp() {
         running().forEach(this::status);
         long position = reached.get();
-        long epoch = site.config().epoch().number();
+        long epoch = clusterFiles.config().epoch().number();
         await(
                 "all replicas to reach position " + position,
                 () -> reachable().stream()
@@ -247,7 +247,7 @@ final class Replicas {
         return reachable().stream()
                 .map(this::status)
                 .max(Comparator.comparing(ReplicaStatus::view))
-                .map(status -> site.config().replica(status.primary()).number());
+                .map(status -> clusterFiles.config().replica(status.primary()).number());
     }
 
     void await(String what, BooleanSupplier condition) {

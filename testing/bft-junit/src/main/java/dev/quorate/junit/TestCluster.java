@@ -48,7 +48,7 @@ public final class TestCluster
                 TestExecutionExceptionHandler,
                 AfterEachCallback,
                 AfterAllCallback {
-    private record Parts(Site site, Clients clients, Halts halts, Replicas replicas) {}
+    private record Parts(ClusterFiles clusterFiles, Clients clients, Halts halts, Replicas replicas) {}
 
     private final Plan plan;
 
@@ -98,12 +98,12 @@ public final class TestCluster
 
     /** The folder with the configuration, all keys and the stores. */
     public ClusterFolder folder() {
-        return parts().site.folder();
+        return parts().clusterFiles.folder();
     }
 
     /** The configuration in the folder, which the replicas keep up to date. */
     public ClusterConfig config() {
-        return parts().site.config();
+        return parts().clusterFiles.config();
     }
 
     /** The replica as it was started last. It may have stopped since. */
@@ -294,10 +294,10 @@ public final class TestCluster
     }
 
     void open() {
-        Site site = Site.open(plan);
-        Clients clients = new Clients(site, plan.choices().limits().get(Limit.CLIENT_TIMEOUT));
+        ClusterFiles clusterFiles = ClusterFiles.open(plan);
+        Clients clients = new Clients(clusterFiles, plan.choices().limits().get(Limit.CLIENT_TIMEOUT));
         Halts halts = new Halts(clients::closeAll);
-        parts = new Parts(site, clients, halts, new Replicas(site, plan, halts));
+        parts = new Parts(clusterFiles, clients, halts, new Replicas(clusterFiles, plan, halts));
         try {
             if (plan.startsReplicas()) {
                 startAll();
@@ -322,7 +322,7 @@ public final class TestCluster
         }
         try {
             open.clients.closeAll();
-            if (!open.site.isTemporary()) {
+            if (!open.clusterFiles.isTemporary()) {
                 stopAll();
             }
         } finally {
@@ -335,7 +335,7 @@ public final class TestCluster
         Parts open = parts();
         parts = null;
         open.replicas.release();
-        open.site.close();
+        open.clusterFiles.close();
     }
 
     // --- called by JUnit

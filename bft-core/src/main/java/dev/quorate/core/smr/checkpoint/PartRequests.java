@@ -39,7 +39,7 @@ final class PartRequests {
     static final int MANIFEST = 0;
 
     /** Below the time for which peers keep a state that somebody is fetching. */
-    private static final long LONGEST_PATIENCE_TICKS = 16;
+    private static final long LONGEST_TIMEOUT_TICKS = 16;
 
     /** The peers that were asked for a part and have not answered, and when the last of them was asked. */
     private static final class Inquiry {
@@ -76,7 +76,7 @@ final class PartRequests {
 
     private long tick;
     private long targetSince;
-    private long patienceTicks;
+    private long timeoutTicks;
 
     /** @param send asks a peer for a part */
     PartRequests(ReplicaId self, int n, int weakQuorum, ObjIntConsumer<ReplicaId> send) {
@@ -91,7 +91,7 @@ final class PartRequests {
     /** A transfer begins: every peer gets another chance. */
     void onNewTransfer() {
         liars.clear();
-        patienceTicks = 1;
+        timeoutTicks = 1;
     }
 
     /** The transfer has another target, of which it has no part yet. */
@@ -126,7 +126,7 @@ final class PartRequests {
             }
         }
         if (hasManifest) {
-            if (patienceTicks > 1) {
+            if (timeoutTicks > 1) {
                 shareOut(peers.stream().filter(answered::contains).toList());
             }
             shareOut(peers);
@@ -154,7 +154,7 @@ final class PartRequests {
 
     /** If the part is overdue, requests it from the least busy peer that has not been asked for it. */
     private void askAnother(int part, Inquiry inquiry, List<ReplicaId> peers, Map<ReplicaId, Integer> busy) {
-        if (tick - inquiry.since > patienceTicks) {
+        if (tick - inquiry.since > timeoutTicks) {
             peers.stream()
                     .filter(peer -> !inquiry.of.contains(peer) && busy.getOrDefault(peer, 0) < PARTS_FOR_EACH_PEER)
                     .min(Comparator.comparing(peer -> busy.getOrDefault(peer, 0)))
@@ -232,7 +232,7 @@ final class PartRequests {
         asked.values().forEach(inquiry -> waitedFor.addAll(inquiry.of));
 
         for (ReplicaId peer : waitedFor) {
-            if (tick - silentSince.get(peer) > patienceTicks) {
+            if (tick - silentSince.get(peer) > timeoutTicks) {
                 askedForManifest.remove(peer);
                 onUseless(peer);
             }
@@ -250,7 +250,7 @@ final class PartRequests {
             }
             useless.clear();
             askedForManifest.clear();
-            patienceTicks = Math.min(2 * patienceTicks, LONGEST_PATIENCE_TICKS);
+            timeoutTicks = Math.min(2 * timeoutTicks, LONGEST_TIMEOUT_TICKS);
         }
         return isHopeless;
     }

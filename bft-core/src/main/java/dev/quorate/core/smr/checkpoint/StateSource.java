@@ -83,12 +83,12 @@ public final class StateSource {
         answer(fetch, content);
     }
 
-    /** What a part of that length takes of a budget. */
+    /** The bytes that serving a part of that length counts against a peer's budget. */
     public static long cost(long bytes) {
         return Math.max(bytes, LEAST_BYTES);
     }
 
-    /** What a part with these nodes takes of a budget. */
+    /** The bytes that serving these nodes counts against a peer's budget. */
     public static long cost(List<NodeId> nodes) {
         return cost(nodes.stream().mapToLong(id -> id.length() + NODE_BYTES).sum());
     }

@@ -35,7 +35,7 @@ public final class BatchFetches {
     private static final class Source {
         private int room = FIRST_ROOM;
         private int asked;
-        private long patienceTicks = LEAST_PATIENCE_TICKS;
+        private long timeoutTicks = LEAST_PATIENCE_TICKS;
 
         private int free() {
             return room - asked;
@@ -129,7 +129,7 @@ public final class BatchFetches {
         if (body.replica().equals(inquiry.of)) {
             Source source = source(inquiry.of);
             source.room = Math.min(source.room + 1, MOST_OF_ONE_PEER);
-            source.patienceTicks = Math.max(LEAST_PATIENCE_TICKS, 2 * (tick - inquiry.since));
+            source.timeoutTicks = Math.max(LEAST_PATIENCE_TICKS, 2 * (tick - inquiry.since));
         }
         drop(inquiry);
         askForRest();
@@ -155,7 +155,7 @@ public final class BatchFetches {
         tick++;
         Set<ReplicaId> late = new TreeSet<>();
         for (Inquiry inquiry : inquiries.values()) {
-            if (inquiry.of != null && tick - inquiry.since > source(inquiry.of).patienceTicks) {
+            if (inquiry.of != null && tick - inquiry.since > source(inquiry.of).timeoutTicks) {
                 late.add(inquiry.of);
                 inquiry.late.remove(inquiry.of);
                 inquiry.late.add(inquiry.of);
@@ -165,7 +165,7 @@ public final class BatchFetches {
         for (ReplicaId peer : late) {
             Source source = source(peer);
             source.room = Math.max(1, source.room / 2);
-            source.patienceTicks = Math.min(2 * source.patienceTicks, longestPatienceTicks);
+            source.timeoutTicks = Math.min(2 * source.timeoutTicks, longestPatienceTicks);
         }
         askForRest();
     }

@@ -150,11 +150,11 @@ final class BackupSource {
     }
 
     private void serve(FetchBackup fetch) {
-        boolean hasRoom = given < BYTES_IN_AN_INTERVAL && reading < MAX_READS;
+        boolean hasCapacity = given < BYTES_IN_AN_INTERVAL && reading < MAX_READS;
         Optional<StateImage> state = checkpoints.states().at(hold.at);
-        if (hasRoom && fetch.kind() == FetchBackup.Kind.HEAD && hold.certificate != null) {
+        if (hasCapacity && fetch.kind() == FetchBackup.Kind.HEAD && hold.certificate != null) {
             sendHead(fetch.id());
-        } else if (!hasRoom || fetch.kind() == FetchBackup.Kind.HEAD || state.isEmpty() || checkpoints.hasDiverged()) {
+        } else if (!hasCapacity || fetch.kind() == FetchBackup.Kind.HEAD || state.isEmpty() || checkpoints.hasDiverged()) {
             send(new BackupPart(self, fetch.id(), Bytes.EMPTY));
         } else if (fetch.nodes().isEmpty()) {
             Bytes content = state.get().part(fetch.part());

@@ -106,9 +106,9 @@ public final class Departure {
         if (end != null && (!removed || ticks >= FAREWELL_TICKS)) {
             // No message of this epoch is binding in the next. But a replica that has lost its memory may already have
             // taken part in the next one, unless its own REJOIN ended this epoch.
-            boolean amnesic = parts.mode() == Mode.LEARNING
+            boolean hasLostStore = parts.mode() == Mode.REJOINING
                     && !parts.rejoins.isOwn(end.message().configuration());
-            if (parts.mode() == Mode.LEARNING && !amnesic) {
+            if (parts.mode() == Mode.REJOINING && !hasLostStore) {
                 parts.effects.report(
                         new Notice.Rejoined(end.message().certificate().sequenceNumber()));
             }
@@ -117,8 +117,8 @@ public final class Departure {
                     new Event.Recovered(
                             parts.checkpoints.states().all(),
                             past.apply(next),
-                            amnesic,
-                            !amnesic,
+                            hasLostStore,
+                            !hasLostStore,
                             new TreeMap<>(),
                             carryover())));
             done = true;
@@ -138,7 +138,7 @@ public final class Departure {
                 new Carryover.Timing(
                         keepsTimeout ? timing.doublings() : 0,
                         next.usig().isPresent() ? timing.uiMillis() : 0,
-                        timing.term().filter(running -> isRenewal)),
+                        timing.tenure().filter(running -> isRenewal)),
                 parts.stateTransfer.fetched());
     }
 

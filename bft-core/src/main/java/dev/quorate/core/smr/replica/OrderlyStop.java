@@ -10,7 +10,7 @@ import dev.quorate.core.smr.execution.ReplayCheck;
 
 /**
  * Lets a replica stop with nothing to replay, so that it can start again with another version of its service. It asks the primary
- * to {@linkplain Filling fill} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
+ * to {@linkplain CheckpointPolicy fill} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
  * then {@link ReplayCheck} guards the replay.
  *
  * <p>Budget: a primary does this once in an idle status interval, and not while it is busy with another fill, however often a faulty replica asks.
@@ -49,7 +49,7 @@ final class OrderlyStop {
 
     /** After every event: reports once that the replica may stop. One that has lost its store has nothing to replay. */
     void reportIfReady() {
-        if (last != null && (parts.mode() == Mode.LEARNING || isCovered())) {
+        if (last != null && (parts.mode() == Mode.REJOINING || isCovered())) {
             last = null;
             parts.effects.report(new Notice.ReadyToStop(parts.window.low()));
         }
@@ -75,7 +75,7 @@ final class OrderlyStop {
 
     void onRequest(ReqCheckpoint request) {
         SequenceNumber at = request.sequenceNumber();
-        if (!parts.isPrimary() || ticksToNextFill > 0 || !parts.window.contains(at) || parts.filling.isBusy()) {
+        if (!parts.isPrimary() || ticksToNextFill > 0 || !parts.window.contains(at) || parts.checkpointPolicy.isBusy()) {
             return;
         }
         // Never beyond the checkpoint after what is under way, whatever position a faulty replica names.
@@ -83,7 +83,7 @@ final class OrderlyStop {
         int ahead = parts.budget.permitsOrdering() ? parts.limits.get(Limit.PIPELINE_DEPTH) : 0;
         SequenceNumber underWay = parts.execution.scheduled().plus(ahead);
         if (!at.isAfter(underWay)) {
-            parts.filling.begin(at);
+            parts.checkpointPolicy.begin(at);
             ticksToNextFill = Retransmission.idleTicks(parts);
         }
     }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The {@link Footprint} of what the current primary has proposed. A window has {@link Limit#WINDOW_BYTES}, shared out among its
- * sections, each of which ends with a checkpoint. Once a section's share is used up, a correct primary {@linkplain Filling fills}
+ * sections, each of which ends with a checkpoint. Once a section's share is used up, a correct primary {@linkplain CheckpointPolicy fills}
  * the section, so that the checkpoint comes and frees the memory. Backups refuse what goes beyond that.
  *
  * <p>What counts is the position alone, not where a replica's stable checkpoint is: so primary and backups always agree. A
@@ -35,7 +35,7 @@ public final class ProposedBytes {
     }
 
     /** Whether a primary may propose requests at {@code at}: the last batch may exceed the share by itself. */
-    boolean hasRoom(View current, SequenceNumber at) {
+    boolean hasCapacity(View current, SequenceNumber at) {
         return in(current, at) < share;
     }
 

@@ -102,8 +102,8 @@ public final class Proposer {
         boolean isClientsTurn = parts.budget.excusesWaiting() && !hasServedClients && parts.pool.hasReady();
         Optional<Verified<Rejoin>> rejoin = hasBudget && !isClientsTurn ? parts.rejoins.next() : Optional.empty();
         while (asked == null && rejoin.isPresent() && !rejoin.equals(lastRejoin) && mayPropose()) {
-            if (!hasRoom()) {
-                propose(parts.filling.filler());
+            if (!hasCapacity()) {
+                propose(parts.checkpointPolicy.filler());
                 continue;
             }
             lastRejoin = rejoin;
@@ -115,14 +115,14 @@ public final class Proposer {
         boolean ends =
                 parts.epochEnd.needsMoreThan(lastProposed) && (!hasFilled || !parts.epochEnd.isFarFrom(lastProposed));
         boolean hurries = ends || needsCheckpoint();
-        boolean marks = hurries && parts.filling.filler().isMarker();
+        boolean marks = hurries && parts.checkpointPolicy.filler().isMarker();
         while (asked == null
                 && !marks
                 && hasBudget
                 && parts.pool.hasReady()
-                && ((hasRoom() && !hurries) ? mayPropose() : mayFill())) {
-            if (!hasRoom()) {
-                propose(parts.filling.filler());
+                && ((hasCapacity() && !hurries) ? mayPropose() : mayFill())) {
+            if (!hasCapacity()) {
+                propose(parts.checkpointPolicy.filler());
                 continue;
             }
             List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, maxBytes);
@@ -137,15 +137,15 @@ public final class Proposer {
         }
         while (asked == null && ends && parts.epochEnd.needsMoreThan(lastProposed) && mayFill()) {
             hasFilled = true;
-            propose(parts.filling.filler());
+            propose(parts.checkpointPolicy.filler());
         }
         while (asked == null && needsCheckpoint() && mayFill()) {
-            propose(parts.filling.filler());
+            propose(parts.checkpointPolicy.filler());
         }
     }
 
     private boolean needsCheckpoint() {
-        return parts.filling.needsMoreThan(lastProposed);
+        return parts.checkpointPolicy.needsMoreThan(lastProposed);
     }
 
     /** A status interval has passed. */
@@ -165,8 +165,8 @@ public final class Proposer {
         return mayPropose(pipeline.deepest());
     }
 
-    private boolean hasRoom() {
-        return proposed.hasRoom(parts.view(), lastProposed.next());
+    private boolean hasCapacity() {
+        return proposed.hasCapacity(parts.view(), lastProposed.next());
     }
 
     private boolean mayPropose(int depth) {

@@ -118,7 +118,7 @@ public final class Retransmission {
         if (stuck ? backOff.isDue(changed) : ticksSinceStatus >= idleTicks) {
             broadcast();
             if (stuck) {
-                parts.backlog.ask();
+                parts.catchUp.ask();
             }
         }
         parts.effects.add(new Effect.StartTimer(TIMER, interval));

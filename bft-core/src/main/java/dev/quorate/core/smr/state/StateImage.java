@@ -274,7 +274,7 @@ public final class StateImage {
         private final class Cutter extends OutputStream {
             @Override
             public void write(int b) {
-                makeRoom(1);
+                freeCapacity(1);
                 chunk[filled++] = (byte) b;
                 cutIfFull();
             }
@@ -285,7 +285,7 @@ public final class StateImage {
                 int left = count;
                 while (left > 0) {
                     int part = Math.min(left, CHUNK_BYTES - filled);
-                    makeRoom(part);
+                    freeCapacity(part);
                     System.arraycopy(bytes, from, chunk, filled, part);
                     filled += part;
                     from += part;
@@ -294,7 +294,7 @@ public final class StateImage {
                 }
             }
 
-            private void makeRoom(int bytes) {
+            private void freeCapacity(int bytes) {
                 if (filled + bytes > chunk.length) {
                     int larger = Math.max(filled + bytes, 2 * chunk.length);
                     chunk = Arrays.copyOf(chunk, Math.min(larger, CHUNK_BYTES));

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** How replica 1 leaves an epoch that ends at 4. */
 class DepartureStepsTest extends TestParts {
-    private static final Optional<Carryover.Term> TERM = Optional.of(new Carryover.Term(id(2), 7, false));
+    private static final Optional<Carryover.Tenure> TENURE = Optional.of(new Carryover.Tenure(id(2), 7, false));
 
     private final Bytes renewal =
             Renewal.of(keys.config()).with(id(2), ROOT.toBytes(), Bytes.EMPTY).encode();
@@ -64,7 +64,7 @@ class DepartureStepsTest extends TestParts {
     @Test
     void aReplicaThatIsBehindStoresTheProofOnceAndLeavesWithWhatItHasLearned() {
         Verified<Handover> handover = handover(renewal);
-        Carryover learned = new Carryover(new Carryover.Timing(2, 0, TERM), new TreeMap<>(Map.of(ROOT, Bytes.EMPTY)));
+        Carryover learned = new Carryover(new Carryover.Timing(2, 0, TENURE), new TreeMap<>(Map.of(ROOT, Bytes.EMPTY)));
         parts.inherit(learned);
         assertThat(ends()).isEmpty();
 
@@ -81,15 +81,15 @@ class DepartureStepsTest extends TestParts {
                         true,
                         Map.of(),
                         new Carryover(
-                                new Carryover.Timing(2, 0, Optional.of(new Carryover.Term(id(2), 8, false))),
+                                new Carryover.Timing(2, 0, Optional.of(new Carryover.Tenure(id(2), 8, false))),
                                 learned.chunks())));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
     }
 
     @Test
-    void aChangeBeginsANewTermAndItsViewTimeoutIsNotMultipliedByOldDoublings() {
-        parts.inherit(new Carryover(new Carryover.Timing(6, 0, TERM), new TreeMap<>()));
+    void aChangeBeginsANewTenureAndItsViewTimeoutIsNotMultipliedByOldDoublings() {
+        parts.inherit(new Carryover(new Carryover.Timing(6, 0, TENURE), new TreeMap<>()));
         String next = ClusterChange.of(keys.config())
                 .limit(Limit.VIEW_TIMEOUT, 7_000)
                 .next()
@@ -103,7 +103,7 @@ class DepartureStepsTest extends TestParts {
     @Test
     void aReplicaThatHasExecutedTheEndWritesItsLastStateFirst() {
         executeTheEnd();
-        assertThat(parts.mode()).isEqualTo(Mode.RESTORED);
+        assertThat(parts.mode()).isEqualTo(Mode.STALE);
         departure.onHandover(handover(renewal));
         assertThat(ends()).isEmpty();
 

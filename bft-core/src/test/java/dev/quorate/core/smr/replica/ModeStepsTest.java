@@ -56,7 +56,7 @@ class ModeStepsTest extends TestParts {
         executeUpTo(4);
 
         assertThat(ticks(1).sent(ReqViewChange.class))
-                .as("the request has waited for a term")
+                .as("the request has waited for a tenure")
                 .hasSize(1);
     }
 
@@ -121,7 +121,7 @@ class ModeStepsTest extends TestParts {
             parts.onExecuted(new Event.Executed(seq(at), List.of()));
         }
 
-        assertThat(parts.synchronizer.patienceInTicks()).isEqualTo(10);
+        assertThat(parts.synchronizer.timeoutTicks()).isEqualTo(10);
     }
 
     @Test

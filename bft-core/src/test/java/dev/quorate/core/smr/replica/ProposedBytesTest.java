@@ -98,7 +98,7 @@ class ProposedBytesTest {
         ProposedBytes primary = new ProposedBytes(LIMITS);
         ProposedBytes backup = new ProposedBytes(LIMITS);
         int last = 0;
-        for (long at = 1; primary.hasRoom(View.ZERO, new SequenceNumber(at)); at++) {
+        for (long at = 1; primary.hasCapacity(View.ZERO, new SequenceNumber(at)); at++) {
             last = at == 5 ? LIMITS.maxProposalBytes() : OPERATION;
             primary.add(View.ZERO, new SequenceNumber(at), last);
         }
@@ -133,7 +133,7 @@ class ProposedBytesTest {
         for (long bytes = OPERATION; bytes < limits.sectionBytes(); bytes += OPERATION) {
             proposed.add(View.ZERO, at, OPERATION);
         }
-        assertThat(proposed.hasRoom(View.ZERO, at)).isTrue();
+        assertThat(proposed.hasCapacity(View.ZERO, at)).isTrue();
         assertThat(proposed.fits(View.ZERO, at, limits.maxProposalBytes())).isTrue();
 
         proposed.add(View.ZERO, at, limits.maxProposalBytes());

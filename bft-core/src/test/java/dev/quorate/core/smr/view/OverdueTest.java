@@ -44,7 +44,7 @@ class OverdueTest {
         synchronizer.onTimer(new TimerId(TimerId.Kind.VIEW, NEXT));
         assertThat(suspicions()).hasSize(1);
         mode = Mode.BEHIND;
-        for (int tick = 0; tick < 3 * synchronizer.patienceInTicks(); tick++) {
+        for (int tick = 0; tick < 3 * synchronizer.timeoutTicks(); tick++) {
             synchronizer.onTick(0);
         }
         effects.take();

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What replica 1 holds against the primary. The timeout is ten status intervals of 100 ms, and a term thirty. */
+/** What replica 1 holds against the primary. The timeout is ten status intervals of 100 ms, and a tenure thirty. */
 class PrimaryJudgeTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
-    private static final int TERM = 30;
+    private static final int TENURE = 30;
 
     private final PrimaryJudge judge = parts.judge;
     private long scheduled;
@@ -69,12 +69,12 @@ class PrimaryJudgeTest extends TestParts {
 
     @ParameterizedTest
     @CsvSource({"19, false", "20, true"})
-    void aComplaintStandsForTwoRetriesAndActsWhenTheTermEnds(int ticksBefore, boolean acts) {
+    void aComplaintStandsForTwoRetriesAndActsWhenTheTenureEnds(int ticksBefore, boolean acts) {
         asksWithin(ticksBefore);
 
         assertThat(asksAfterComplaint(1, 0)).isFalse();
 
-        assertThat(asksWithin(TERM - 1 - ticksBefore)).isFalse();
+        assertThat(asksWithin(TENURE - 1 - ticksBefore)).isFalse();
         assertThat(asksWithin(1)).isEqualTo(acts);
     }
 
@@ -90,7 +90,7 @@ class PrimaryJudgeTest extends TestParts {
 
     @Test
     void aNewViewIsNotBlamedForOldComplaints() {
-        asksWithin(TERM - 1);
+        asksWithin(TENURE - 1);
         asksAfterComplaint(1, 0);
 
         judge.onEntered();
@@ -100,7 +100,7 @@ class PrimaryJudgeTest extends TestParts {
 
     @Test
     void twiceTheLagOfTheOwnServiceIsDeductedUntilThatExpires() {
-        asksWithin(TERM);
+        asksWithin(TENURE);
         scheduled++;
         repeat(11, () -> tick(false, 0));
         asksWithin(1);
@@ -113,7 +113,7 @@ class PrimaryJudgeTest extends TestParts {
 
     @Test
     void aLongerWaitCountsAlthoughTheServiceLags() {
-        asksWithin(TERM);
+        asksWithin(TENURE);
         scheduled++;
         repeat(11, () -> tick(false, 0));
 
@@ -133,20 +133,20 @@ class PrimaryJudgeTest extends TestParts {
     void theLagIsNoExcuseIfThePrimaryHasForcedTheSnapshots(
             int checkpoints, int requests, int bytes, Request.Kind kind, boolean isExcused) {
         Limits defaults = Limits.defaults();
-        Padding padding = new Padding(defaults);
+        PositionCredit credit = new PositionCredit(defaults);
         Request request = new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[bytes]), kind);
 
         repeat(checkpoints, () -> {
-            repeat(requests, () -> padding.onScheduled(List.of(request)));
-            repeat(defaults.get(Limit.CHECKPOINT_INTERVAL) - requests, () -> padding.onScheduled(List.of()));
+            repeat(requests, () -> credit.onScheduled(List.of(request)));
+            repeat(defaults.get(Limit.CHECKPOINT_INTERVAL) - requests, () -> credit.onScheduled(List.of()));
         });
 
-        assertThat(padding.isExcessive()).isNotEqualTo(isExcused);
+        assertThat(credit.isOverdrawn()).isNotEqualTo(isExcused);
     }
 
     @Test
     void aNewPrimaryIsNotBlamedForThePaddingOfTheLast() {
-        asksWithin(TERM);
+        asksWithin(TENURE);
         scheduled++;
         repeat(11, () -> tick(false, 0));
         repeat(1_000, () -> judge.onScheduled(List.of()));
@@ -159,7 +159,7 @@ class PrimaryJudgeTest extends TestParts {
     @Test
     void theTimeOfEightUisIsDeducted() {
         parts.synchronizer.allowForUis(25);
-        asksWithin(2 * TERM);
+        asksWithin(2 * TENURE);
 
         assertThat(asksAfterComplaint(200, 0)).isFalse();
         assertThat(asksAfterComplaint(201, 0)).isTrue();
@@ -169,7 +169,7 @@ class PrimaryJudgeTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"10, 1, 1000", "1, 10, 100", "200, 1, 5000"})
     void aCrowdOfClientsExcusesARoundOfTurnsButOneClientOnlyItsOwn(int clients, int requestsOfEach, long excused) {
-        asksWithin(TERM);
+        asksWithin(TENURE);
         for (int client = 0; client < clients; client++) {
             Request large = new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[64_000]));
             repeat(requestsOfEach, () -> judge.onScheduled(List.of(large)));
@@ -191,18 +191,18 @@ class PrimaryJudgeTest extends TestParts {
     }
 
     @Test
-    void anythingThatWaitsForATermIsAComplaint() {
-        asksWithin(TERM);
+    void anythingThatWaitsForATenureIsAComplaint() {
+        asksWithin(TENURE);
 
-        assertThat(asks(() -> judge.onWaited(TERM - 1, "it"))).isFalse();
-        assertThat(asks(() -> judge.onWaited(TERM, "it"))).isTrue();
+        assertThat(asks(() -> judge.onWaited(TENURE - 1, "it"))).isFalse();
+        assertThat(asks(() -> judge.onWaited(TENURE, "it"))).isTrue();
     }
 
     @Test
-    void aRequestThatIsRepeatedForATermIsAComplaintWhateverElseTheClientSends() {
-        asksWithin(TERM);
+    void aRequestThatIsRepeatedForATenureIsAComplaintWhateverElseTheClientSends() {
+        asksWithin(TENURE);
         asksAfterRepeat(1, 5);
-        asksWithin(TERM - 1);
+        asksWithin(TENURE - 1);
         assertThat(asksAfterRepeat(1, 5)).isFalse();
         assertThat(asksAfterRepeat(2, 1)).isFalse();
         asksWithin(1);

@@ -115,7 +115,7 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void aComplaintCountsAfterATermOfThreeTimeouts() {
+    void aComplaintCountsAfterATenureOfThreeTimeouts() {
         repeat(29, () -> tick(0));
         assertThat(complains().effects()).isEmpty();
 
@@ -127,7 +127,7 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void aTermBeginsWhenAQuorumHasReachedTheView() {
+    void aTenureBeginsWhenAQuorumHasReachedTheView() {
         repeat(30, () -> tick(0));
         asks(2, 2);
         asks(3, 2);
@@ -152,7 +152,7 @@ class SynchronizerStepsTest extends TestParts {
         use(keys.renewedAt(seq(4)), new CommonParts());
         synchronizer = parts.synchronizer;
         synchronizer.inherit(
-                new Carryover.Timing(0, 0, Optional.of(new Carryover.Term(id(holder), ticks, hadComplaints))));
+                new Carryover.Timing(0, 0, Optional.of(new Carryover.Tenure(id(holder), ticks, hadComplaints))));
         Step start = step(synchronizer::onStarted);
         synchronizer.enter(new View(1));
         return start;
@@ -167,7 +167,7 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void theFirstPrimaryAfterARenewalHasItsTermIfItIsNextAnyway() {
+    void theFirstPrimaryAfterARenewalHasItsTenureIfItIsNextAnyway() {
         renewDuring(0, 30);
         repeat(29, () -> tick(0));
 
@@ -176,13 +176,13 @@ class SynchronizerStepsTest extends TestParts {
 
     @ParameterizedTest
     @CsvSource({"3, 28, true, true", "3, 28, false, false", "3, 29, true, false", "1, 5, true, false"})
-    void afterAnEpochWithComplaintsItAsksAtOnceForTheReplicaThatHasATermLeft(
+    void afterAnEpochWithComplaintsItAsksAtOnceForTheReplicaThatHasATenureLeft(
             int holder, long ticks, boolean hadComplaints, boolean asks) {
         assertThat(wishes(renewDuring(holder, ticks, hadComplaints))).isEqualTo(asks ? List.of(3L) : List.of());
     }
 
     @Test
-    void theClockOfAnInterruptedTermKeepsRunning() {
+    void theClockOfAnInterruptedTenureKeepsRunning() {
         renewDuring(3, 14);
         repeat(10, () -> tick(0));
         areIn(3, 2, 3);
@@ -357,7 +357,7 @@ class SynchronizerStepsTest extends TestParts {
         parts.synchronizer.onStarted();
 
         assertThat(left).containsExactly(1L);
-        assertThat(parts.synchronizer.patienceInTicks()).isEqualTo(40);
+        assertThat(parts.synchronizer.timeoutTicks()).isEqualTo(40);
     }
 
     @Test
@@ -367,11 +367,11 @@ class SynchronizerStepsTest extends TestParts {
         repeat(32, synchronizer::onProgress);
         tick(10);
         repeat(31, synchronizer::onProgress);
-        assertThat(synchronizer.patienceInTicks()).isEqualTo(40);
+        assertThat(synchronizer.timeoutTicks()).isEqualTo(40);
 
         synchronizer.onProgress();
 
-        assertThat(synchronizer.patienceInTicks()).isEqualTo(20);
+        assertThat(synchronizer.timeoutTicks()).isEqualTo(20);
     }
 
     @Test

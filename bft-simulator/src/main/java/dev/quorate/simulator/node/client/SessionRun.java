@@ -89,7 +89,7 @@ public final class SessionRun {
         this(world, client, session, world.members().config(), world::show, listener);
     }
 
-    /** A session of a client that may start from a later configuration. The checkers take its requests for a faulty client's. */
+    /** A session of a client that may start from a later configuration. The checkers treat this client as faulty. */
     public static SessionRun unwatched(
             World world, ClientId client, long session, ClusterConfig config, Listener listener) {
         return new SessionRun(world, client, session, config, observation -> {}, listener);

@@ -113,7 +113,7 @@ record EkCertificate(X509Certificate leaf, List<X509Certificate> intermediates) 
             List<String> purposes = leaf.getExtendedKeyUsage();
             Optional<String> maker = maker();
             if (leaf.getBasicConstraints() >= 0) {
-                flaw = "it is that of an authority. Do not accept this card";
+                flaw = "it is a CA's certificate, not a TPM's. Do not accept this card";
             } else if (usage == null || !(usage[KEY_ENCIPHERMENT] || usage[KEY_AGREEMENT])) {
                 flaw = "its key is not for decrypting. Do not accept this card";
             } else if (purposes != null && !purposes.contains(EK_PURPOSE)) {

@@ -121,7 +121,7 @@ final class BenchMeter {
         return Spread.of(statuses.stream().mapToDouble(figure).toArray()).median();
     }
 
-    /** Those of the replicas that answer. */
+    /** The status of each replica that answers. */
     private CompletableFuture<List<ReplicaStatus>> statuses() {
         List<CompletableFuture<Optional<ReplicaStatus>>> answers = client.inspect().values().stream()
                 .map(answer -> answer.handle((status, failure) -> Optional.ofNullable(status)))

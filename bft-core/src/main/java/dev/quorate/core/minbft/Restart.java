@@ -1,0 +1,54 @@
+package dev.quorate.core.minbft;
+
+import dev.quorate.core.Epoch;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.minbft.StreamStarts.Starts;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.replica.ReplicaParts;
+import dev.quorate.core.wire.Verified;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BinaryOperator;
+
+/** After a restart, handles all stored messages again, including this replica's own: rule 12 of docs/minbft.md. */
+record Restart(ReplicaParts parts, Streams streams, ViewChanges viewChanges, StoreGaps gaps) {
+    void replay(Epoch epoch, Event.Recovered memory) {
+        List<Verified<? extends Message>> records = memory.records();
+        viewChanges.recall(records, gaps);
+        if (!memory.states().isEmpty() || parts.window.low().equals(SequenceNumber.ZERO)) {
+            replicated().at(parts.window.low()).ifPresent(starts -> startStreams(epoch, starts));
+        }
+        // Outside of a view this replica does not vote, so it sends nothing meanwhile.
+        parts.synchronizer.resume(View.ZERO, false);
+        // Messages that were stored again stand behind later ones.
+        List<Verified<ReplicaMessage>> said = records.stream()
+                .filter(record -> MinMessages.isOfStream(record.message()))
+                .map(record -> record.as(ReplicaMessage.class))
+                .sorted(Comparator.comparingLong(record -> record.ui().place()))
+                .toList();
+        said.forEach(streams::recover);
+        streams.endRecovery();
+        // A replica without the state handles its own messages later, but they bind it now.
+        View view = said.stream()
+                .map(Verified::message)
+                .filter(message -> message.replica().equals(parts.self))
+                .map(MinMessages::viewOf)
+                .reduce(streams.own().sender.view(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        parts.synchronizer.resume(view, view.equals(View.ZERO));
+    }
+
+    private StreamStarts replicated() {
+        return (StreamStarts) parts.execution.protocolState();
+    }
+
+    private void startStreams(Epoch epoch, Starts starts) {
+        boolean areFirst = starts.after().equals(epoch.begin());
+        streams.startFrom(starts, areFirst);
+        if (areFirst && gaps.lacksMessagesAfter(starts.positions())) {
+            streams.startFrom(replicated().with(parts.checkpoints.certificate()), false);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package dev.quorate.core.smr.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
+import java.time.Duration;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How long to wait for a primary: ten status intervals at first. */
+class ViewTimeoutTest {
+    private static final int BATCHES = 32;
+
+    private final ViewTimeout timeout = new ViewTimeout(Limits.defaults(), 2);
+
+    @ParameterizedTest
+    @CsvSource({"1000, 100, 10", "1000, 300, 4", "150, 100, 2", "100, 100, 2", "50, 600000, 2"})
+    @DisplayName("intervals are rounded up, and the first one may end as soon as a request has come")
+    void intervalsAreRoundedUp(int timeoutMillis, int intervalMillis, int ticks) {
+        Limits limits =
+                Limits.defaults().with(Limit.VIEW_TIMEOUT, timeoutMillis).with(Limit.STATUS_INTERVAL, intervalMillis);
+        assertThat(new ViewTimeout(limits, 2).ticks()).isEqualTo(ticks);
+    }
+
+    private void fails(int views) {
+        for (int view = 0; view < views; view++) {
+            timeout.runOut();
+            timeout.onLeft(new ReplicaId(view % 5));
+        }
+    }
+
+    private void orders(int batches, int silentTicks) {
+        for (int batch = 0; batch < batches; batch++) {
+            timeout.onSilence(silentTicks);
+            timeout.onBatch();
+        }
+    }
+
+    @Test
+    @DisplayName("a view that is left for another reason does not make anybody more patient")
+    void doublesOnlyWhenItHasRunOut() {
+        fails(2);
+        timeout.onLeft(new ReplicaId(2));
+        timeout.onLeft(new ReplicaId(3));
+
+        assertThat(timeout.duration()).isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "3, 2", "4, 4", "8, 64", "100, 64"})
+    @DisplayName("the first f failures may be those of faulty primaries, and each further one doubles the time")
+    void doublesAfterFFailures(int views, int seconds) {
+        fails(views);
+
+        assertThat(timeout.duration()).isEqualTo(Duration.ofSeconds(seconds));
+    }
+
+    @Test
+    @DisplayName("faulty primaries that fail in each of their turns do not make anybody more patient")
+    void theSamePrimariesNeverDoubleIt() {
+        for (int round = 0; round < 10; round++) {
+            fails(2);
+        }
+
+        assertThat(timeout.ticks()).isEqualTo(10);
+    }
+
+    @Test
+    @DisplayName("where everything is slow the time stays long, and it halves when everything is fast again")
+    void staysWhereEverythingIsSlow() {
+        fails(4);
+        orders(10 * BATCHES, 11);
+        assertThat(timeout.ticks()).isEqualTo(40);
+
+        orders(BATCHES, 10);
+        assertThat(timeout.ticks()).isEqualTo(20);
+        orders(BATCHES, 1);
+        assertThat(timeout.ticks()).isEqualTo(10);
+    }
+}

@@ -1,0 +1,116 @@
+package dev.quorate.simulator.check.local;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Digest;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.Quorums;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/** A client accepts a result only with enough matching replies of its epoch, and leaves that epoch only by a sound HANDOVER. */
+final class ClientInvariants {
+    private record Session(ClientId client, long session) {}
+
+    private record Call(Session session, long ticket) {}
+
+    /** @param stamp empty for a request that is ordered */
+    private record Outcome(RequestId request, Optional<SequenceNumber> stamp, Digest result) {}
+
+    private final Facts facts;
+    private final BiConsumer<Invariant, String> breaches;
+    /** The replies that each session has received in its present epoch. */
+    private final Map<Session, Tally<Outcome>> replies = new HashMap<>();
+
+    /** The calls that ask for a proof. A single answer may end them: see {@link dev.quorate.simulator.check.ProofsChecker}. */
+    private final Set<Call> proofs = new HashSet<>();
+
+    ClientInvariants(Facts facts, BiConsumer<Invariant, String> breaches) {
+        this.facts = facts;
+        this.breaches = breaches;
+    }
+
+    void handled(Observation.ClientHandled step) {
+        Session session = new Session(step.client(), step.session());
+        Optional<Outcome> answered = Optional.empty();
+        if (step.event() instanceof ClientEvent.EpochBegan) {
+            replies.remove(session);
+        } else if (step.event() instanceof ClientEvent.Prove prove) {
+            proofs.add(new Call(session, prove.ticket()));
+        } else if (step.event() instanceof ClientEvent.ReplyReceived received) {
+            Reply reply = received.reply().message();
+            answered = Optional.of(new Outcome(
+                    reply.request(), Optional.empty(), reply.answer().digest()));
+            count(step, answered.get(), received.reply());
+        } else if (step.event() instanceof ClientEvent.ReadReplyReceived received) {
+            ReadReply reply = received.reply().message();
+            answered = Optional.of(new Outcome(
+                    reply.read(), Optional.of(reply.stamp()), reply.answer().digest()));
+            count(step, answered.get(), received.reply());
+        }
+        for (ClientEffect effect : step.effects()) {
+            if (effect instanceof ClientEffect.Complete complete
+                    && (answered.isPresent() || !proofs.contains(new Call(session, complete.ticket())))) {
+                completes(step, answered, complete.result());
+            }
+        }
+    }
+
+    private void count(Observation.ClientHandled step, Outcome outcome, Verified<? extends ReplicaMessage> reply) {
+        if (outcome.request().client().equals(step.client())
+                && RequestId.sessionName(outcome.request().session()) == RequestId.sessionName(step.session())
+                && reply.envelope().membershipEpoch() == step.config().epoch().code()) {
+            repliesTo(step).add(outcome, reply.message().replica());
+        }
+    }
+
+    private Tally<Outcome> repliesTo(Observation.ClientHandled step) {
+        return replies.computeIfAbsent(new Session(step.client(), step.session()), any -> new Tally<>());
+    }
+
+    /** @param answered what the reply said that led to this */
+    private void completes(Observation.ClientHandled step, Optional<Outcome> answered, Result result) {
+        Quorums quorums = Quorums.of(step.config());
+        int forRequests = step.config().fastReads() ? quorums.q() : quorums.weak();
+        int needed = answered.flatMap(Outcome::stamp).isPresent() ? quorums.read() : forRequests;
+        int matching = answered.map(last -> new Outcome(
+                        last.request(), last.stamp(), Answer.whole(result).digest()))
+                .map(repliesTo(step)::count)
+                .orElse(0);
+        if (matching < needed) {
+            breaches.accept(
+                    Invariant.REPLY_QUORUM,
+                    step.client() + " accepts " + result + " with " + matching + " matching replies, and needs "
+                            + needed);
+        }
+    }
+
+    void followed(Observation.ClientFollowed step) {
+        Verified<Handover> handover = step.handover();
+        new Certificates(step.config())
+                .flaw(handover.message())
+                .ifPresent(flaw ->
+                        breaches.accept(Invariant.EPOCHS, step.client() + " follows a " + handover + ", but " + flaw));
+        facts.forgedIn(
+                        Statement.allIn(handover),
+                        handover.envelope().membershipEpoch(),
+                        Facts.machinesOf(step.config()))
+                .ifPresent(forged -> breaches.accept(
+                        Invariant.NO_FORGERY, step.client() + " follows a " + handover + " with the forged " + forged));
+    }
+}

@@ -1,0 +1,241 @@
+package dev.quorate.simulator.steady;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.byzantine.Adversary;
+import dev.quorate.simulator.byzantine.Behaviour;
+import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.byzantine.Loot;
+import dev.quorate.simulator.byzantine.LyingOutboxes;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.crypto.SimulatedSignatures;
+import dev.quorate.simulator.journal.Journal;
+import dev.quorate.simulator.journal.SimEvent;
+import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.network.SimNetwork;
+import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.node.Ending;
+import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.node.NodeTiming;
+import dev.quorate.simulator.node.Outbox;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
+import dev.quorate.usig.UsigDurability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Production's replicas and clients at the newest level, for one measurement. No checker watches them, which saves time. */
+final class Testbed {
+    static final long MILLI = 1_000_000;
+    static final long SECOND = 1_000 * MILLI;
+
+    /** The measurement begins at this time. */
+    static final long WARM_NANOS = 400 * MILLI;
+
+    /** All replicas have started by then, and the clients begin. */
+    private static final long STARTED_NANOS = 100 * MILLI;
+
+    private final World world;
+    private final Workload workload;
+    private final int seconds;
+    private final LinkModel links;
+    private final List<SimReplica> replicas = new ArrayList<>();
+    private final List<Caller> callers = new ArrayList<>();
+    private final List<Peer> everybody = new ArrayList<>();
+    private final FaultyClient faultyClient;
+    private final Map<ReplicaId, LyingOutboxes> liars = new TreeMap<>();
+
+    /** How many views the last replica has entered. That one is correct in every case. */
+    private int viewChanges;
+
+    Testbed(Setting setting, Workload workload) {
+        this.workload = workload;
+        this.seconds = setting.seconds().orElse(workload.seconds());
+        Supplier<ReplicatedService> services = workload.calls() == Workload.Calls.PROOFS
+                ? BlankResults.OnMap::new
+                : () -> new BlankResults(workload.resultBytes());
+        this.world = new World(
+                new Seed(setting.seed()),
+                members(setting, workload),
+                NodeTiming.usual(),
+                CoreFactory.PRODUCTION,
+                services,
+                new Journal(1));
+        this.links = new LinkModel(world, workload);
+        for (int i = 0; i < setting.replicas(); i++) {
+            addReplica(new ReplicaId(i));
+        }
+        for (int i = 0; i < workload.clients(); i++) {
+            callers.add(new Caller(world, new ClientId(i), workload, links));
+            attach(new Peer.OfClient(new ClientId(i)), callers.get(i));
+        }
+        ClientId last = new ClientId(workload.clients());
+        this.faultyClient = new FaultyClient(this, world, last);
+        attach(new Peer.OfClient(last), faultyClient);
+        onNotice((replica, notice) ->
+                viewChanges += notice instanceof Notice.ViewEntered && replica.equals(witness()) ? 1 : 0);
+    }
+
+    private static Members members(Setting setting, Workload workload) {
+        Limits limits = setting.limits();
+        return Members.create(
+                new Seed(setting.seed()),
+                setting.protocol(),
+                SimulatedSignatures.NAME,
+                setting.replicas(),
+                workload.clients() + 1,
+                limits.with(Limit.CLIENT_RETRY, workload.retryMillis().orElse(limits.get(Limit.CLIENT_RETRY))),
+                workload.calls() == Workload.Calls.FAST_READS || workload.calls() == Workload.Calls.ORDERED_READS);
+    }
+
+    private void addReplica(ReplicaId id) {
+        world.usigs().set(id, workload.uiMillis() > 0 ? UsigDurability.DURABLE : UsigDurability.LOG);
+        if (workload.uiMillis() > 0) {
+            world.usigs().block(id);
+            world.usigs().setUiMillis(id, workload.uiMillis());
+        }
+        Outbox direct = Outbox.direct(world.network(), new Peer.OfReplica(id));
+        SimReplica replica = new SimReplica(
+                world, id, 0, config -> liars.containsKey(id) ? liars.get(id).apply(config) : direct, false);
+        replicas.add(replica);
+        attach(replica.peer(), replica);
+    }
+
+    private void attach(Peer peer, SimNetwork.Node node) {
+        everybody.add(peer);
+        links.attach(peer, node);
+    }
+
+    /** Starts everybody, and runs to the end. */
+    Measurement measure() {
+        Randomness random = world.seed().stream("start");
+        replicas.forEach(replica -> after(random.between(0, STARTED_NANOS - 1), replica::start));
+        after(STARTED_NANOS, () -> {
+            callers.forEach(Caller::callLater);
+            for (int loops = 1; loops < workload.pipeline(); loops++) {
+                callers.get(0).callLater();
+            }
+        });
+        boolean goesOn = true;
+        while (goesOn) {
+            goesOn = world.scheduler().step(WARM_NANOS + seconds * SECOND)
+                    && world.violation().isEmpty();
+        }
+        if (world.violation().isPresent() || world.coverage().of("replica stops") > 0) {
+            throw new IllegalStateException(
+                    world.violation().map(Violation::explanation).orElse("a replica has stopped"));
+        }
+        return new Measurement(
+                seconds,
+                callers.stream().map(Caller::completed).toList(),
+                callers.stream().mapToLong(Caller::failed).sum(),
+                callers.stream().mapToLong(Caller::longestWaitNanos).max().orElseThrow() / MILLI,
+                viewChanges);
+    }
+
+    // --- what cases use, before the start
+
+    LinkModel links() {
+        return links;
+    }
+
+    FaultyClient faultyClient() {
+        return faultyClient;
+    }
+
+    ClusterConfig config() {
+        return world.members().config();
+    }
+
+    private SimReplica witness() {
+        return replicas.get(replicas.size() - 1);
+    }
+
+    /** The id of the current primary. */
+    int primary() {
+        return witness().status().map(status -> status.primary().value()).orElse(0);
+    }
+
+    /** Makes a replica faulty from its start on. */
+    void corrupt(int replica, Behaviour... behaviours) {
+        ReplicaId id = new ReplicaId(replica);
+        Identity identity = world.members().replicas().get(replica);
+        Randomness random = world.seed().stream("byzantine", replica);
+        world.usigs().share(id);
+        liars.put(
+                id,
+                new LyingOutboxes(
+                        world,
+                        () -> replicas.get(replica),
+                        config -> new Adversary(config, id, identity, world.usigs(), new Loot(), random),
+                        List.of(behaviours),
+                        false));
+    }
+
+    /** A behaviour of that kind. */
+    Behaviour behaviour(ByzantineKind kind) {
+        return kind.create(world.seed().stream("byzantine: " + kind));
+    }
+
+    /** Stops a replica when the measurement begins. Its connections stay open. */
+    void hang(int replica) {
+        after(WARM_NANOS, () -> replicas.get(replica).crash(Ending.KILLED));
+    }
+
+    /** The same, and its connections break. */
+    void kill(int replica) {
+        hang(replica);
+        Peer killed = replicas.get(replica).peer();
+        after(
+                WARM_NANOS,
+                () -> everybody.stream()
+                        .filter(other -> !other.equals(killed))
+                        .forEach(other -> world.network().disconnect(killed, other)));
+    }
+
+    /** Each snapshot keeps a service from executing for so long. */
+    void holdUpServicesAtCheckpoints(long nanos) {
+        int interval = config().limits().get(Limit.CHECKPOINT_INTERVAL);
+        onNotice((replica, notice) -> {
+            if (notice instanceof Notice.BatchScheduled batch
+                    && batch.sequenceNumber().value() % interval == 0) {
+                replica.hangService();
+                after(nanos, replica::resumeService);
+            }
+        });
+    }
+
+    void after(long nanos, Runnable step) {
+        world.scheduler().after(nanos, step);
+    }
+
+    /** Repeats a step from the beginning of the measurement on. */
+    void every(long nanos, Runnable step) {
+        after(WARM_NANOS, () -> repeat(nanos, step));
+    }
+
+    private void repeat(long nanos, Runnable step) {
+        step.run();
+        after(nanos, () -> repeat(nanos, step));
+    }
+
+    void onNotice(BiConsumer<SimReplica, Notice> listener) {
+        world.journal().listen(event -> {
+            if (event instanceof SimEvent.Noticed noticed) {
+                listener.accept(replicas.get(noticed.replica().value()), noticed.notice());
+            }
+        });
+    }
+}

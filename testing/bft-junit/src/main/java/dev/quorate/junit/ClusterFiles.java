@@ -1,0 +1,107 @@
+package dev.quorate.junit;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.crypto.DurableWrite;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The folder and the ports of an open cluster. */
+final class ClusterFiles {
+    private final ClusterFolder folder;
+    private final boolean isTemporary;
+    private final List<Integer> ports = new ArrayList<>();
+
+    private ClusterFiles(ClusterFolder folder, boolean isTemporary) {
+        this.folder = folder;
+        this.isTemporary = isTemporary;
+    }
+
+    /** Creates a cluster, or gives the one in the plan's folder ports that are free now. */
+    static ClusterFiles open(Plan plan) {
+        Path path = plan.folder().orElseGet(() -> unchecked(() -> Files.createTempDirectory("quorate-test-")));
+        ClusterFiles clusterFiles = new ClusterFiles(new ClusterFolder(path), plan.folder().isEmpty());
+        try {
+            return unchecked(() -> Files.exists(clusterFiles.folder.configFile()) ? clusterFiles.move() : clusterFiles.create(plan));
+        } catch (RuntimeException e) {
+            clusterFiles.close();
+            throw e;
+        }
+    }
+
+    private ClusterFiles create(Plan plan) throws IOException {
+        List<String> addresses = Stream.generate(() -> Ports.HOST + ":" + nextPort())
+                .limit(plan.replicas())
+                .toList();
+        ClusterFolder.create(folder.path(), plan.choices(), addresses, plan.clients());
+        DurableWrite.FOLDER_FILE.replace(
+                folder.configFile(),
+                folder.config().withVersions(plan.versions()).toYaml());
+        if (plan.administrators() > 0) {
+            folder.addAdministrators(plan.administrators(), plan.administrators());
+        }
+        return this;
+    }
+
+    private ClusterFiles move() throws IOException {
+        ClusterConfig old = folder.config();
+        List<ReplicaInfo> moved = old.replicas().stream()
+                .map(replica -> new ReplicaInfo(replica.id(), Ports.HOST, nextPort(), replica.key(), replica.number()))
+                .toList();
+        ClusterConfig config = old.toBuilder().replicas(moved).build();
+        DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
+        return this;
+    }
+
+    private int nextPort() {
+        int port = Ports.next();
+        ports.add(port);
+        return port;
+    }
+
+    ClusterFolder folder() {
+        return folder;
+    }
+
+    ClusterConfig config() {
+        return unchecked(folder::config);
+    }
+
+    boolean isTemporary() {
+        return isTemporary;
+    }
+
+    /** Gives the ports back, and deletes a temporary folder. No replica may run any more. */
+    void close() {
+        Ports.release(ports);
+        if (!isTemporary) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(folder.path())) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot delete the cluster's folder " + folder.path(), e);
+        }
+    }
+
+    interface Io<T> {
+        T get() throws IOException;
+    }
+
+    static <T> T unchecked(Io<T> work) {
+        try {
+            return work.get();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+}
