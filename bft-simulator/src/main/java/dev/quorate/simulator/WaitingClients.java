@@ -169,7 +169,10 @@ final class WaitingClients {
         long ticks = 2 * limits.period(Limit.STATUS_INTERVAL).toNanos();
         long links = HOPS * (plan.healed().minDelayNanos() + plan.healed().spreadNanos());
         double slowestClock = plan.clockRates().stream().reduce(1.0, Math::max);
-        return (long) (slowestClock * (tenure + timeout + complaint + ticks)) + links + 2 * ownWorkNanos(limits) + turns;
+        return (long) (slowestClock * (tenure + timeout + complaint + ticks))
+                + links
+                + 2 * ownWorkNanos(limits)
+                + turns;
     }
 
     /** The longest that a replica's service and disk need for a window of batches and a checkpoint. */

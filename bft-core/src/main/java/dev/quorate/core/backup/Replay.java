@@ -22,7 +22,6 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.ReplayCheck;
-import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
@@ -56,7 +55,7 @@ final class Replay {
 
     private final ClusterConfig config;
     private final Tail tail;
-    private final ReplicaParts parts;
+    private final OfflineParts.Executing parts;
     private final ServiceRunner service;
 
     /** What replicas have answered, for the positions that are still to be executed. */
@@ -97,7 +96,7 @@ final class Replay {
     void refuse(BiPredicate<ClientId, SequenceNumber> requests, boolean keepsOutcomes) {
         refusals = requests;
         service.refuse(requests, keepsOutcomes);
-        parts.execution.refuse((request, at) -> {
+        parts.execution().refuse((request, at) -> {
             // A session that stayed open could evict another one, whose calls were acknowledged.
             boolean isRefused = request.kind() != Request.Kind.CLOSE && requests.test(request.client(), at);
             if (isRefused) {
@@ -138,13 +137,13 @@ final class Replay {
 
     /** Gives the service the state from which the tail goes on. */
     void install(SequenceNumber at, StateImage image) throws IOException {
-        parts.execution.beginInstall(at, image);
-        for (Effect effect : parts.effects.take()) {
+        parts.execution().beginInstall(at, image);
+        for (Effect effect : parts.effects().take()) {
             if (effect instanceof Effect.InstallState install) {
                 service.install(install);
             }
         }
-        parts.execution.install(at, image);
+        parts.execution().install(at, image);
         head = Bookkeeping.headOf(image);
     }
 
@@ -161,7 +160,7 @@ final class Replay {
      * These requests have to be {@linkplain #refuse refused}.
      */
     Outcome run(SequenceNumber last, SequenceNumber numbered, Consumer<String> progress) throws IOException {
-        Execution execution = parts.execution;
+        Execution execution = parts.execution();
         recorded = tail.resultsAfter(execution.executed());
         while (!execution.hasEnded() && last.isAfter(execution.executed())) {
             SequenceNumber at = execution.executed().next();
@@ -198,8 +197,10 @@ final class Replay {
 
     /** An epoch can begin only after position 0. */
     private boolean isAtRest() {
-        SequenceNumber at = parts.execution.executed();
-        return at.isAfter(SequenceNumber.ZERO) && parts.window.isCheckpoint(at) && !parts.epochEnd.needsMoreThan(at);
+        SequenceNumber at = parts.execution().executed();
+        return at.isAfter(SequenceNumber.ZERO)
+                && parts.window().isCheckpoint(at)
+                && !parts.epochEnd().needsMoreThan(at);
     }
 
     /** After {@link #run}: the state with which this epoch ends at a later checkpoint, as if only null batches had led there. */
@@ -208,7 +209,7 @@ final class Replay {
                 end.at(),
                 Bookkeeping.of(
                         new Bookkeeping.Head(head.timeMillis(), Optional.of(end), head.rejoins(), head.protocol()),
-                        parts.sessions));
+                        parts.sessions()));
     }
 
     /** After {@link #run}: the state for a new cluster. Sessions, kept results, rejoins, the epoch's end and MinBFT's starts all name members of the old one. */
@@ -222,13 +223,13 @@ final class Replay {
 
     /** @param wasOrdered whether the old cluster has ordered this batch, so that its certificates apply */
     private void execute(SequenceNumber at, Batch batch, boolean wasOrdered) throws IOException {
-        if (parts.execution.waitsForStable() || !parts.window.contains(at)) {
-            parts.window.moveTo(at.plus(-1));
-            parts.execution.allowMoreResults();
+        if (parts.execution().waitsForStable() || !parts.window().contains(at)) {
+            parts.window().moveTo(at.plus(-1));
+            parts.execution().allowMoreResults();
         }
-        parts.execution.advance(next -> Optional.of(batch).filter(same -> next.equals(at)));
+        parts.execution().advance(next -> Optional.of(batch).filter(same -> next.equals(at)));
         List<Bookkeeping> atCheckpoint = new ArrayList<>();
-        for (Effect effect : parts.effects.take()) {
+        for (Effect effect : parts.effects().take()) {
             backups.ifPresent(files -> files.machine().replays(effect));
             if (effect instanceof Effect.Execute execute) {
                 List<Digest> digests = new ArrayList<>(List.of(ReplayCheck.NONE));
@@ -239,13 +240,13 @@ final class Replay {
                         noteIfRepeated(execute.operations().get(index), result);
                         digests.add(ReplayCheck.extend(digests.get(index), result));
                     }
-                    parts.execution.complete(executed, View.ZERO).ifPresent(atCheckpoint::add);
-                    parts.effects.take(); // Nobody gets the replies.
+                    parts.execution().complete(executed, View.ZERO).ifPresent(atCheckpoint::add);
+                    parts.effects().take(); // Nobody gets the notices.
                 });
                 compare(execute.sequenceNumber(), digests, batch);
             }
         }
-        SequenceNumber checkpoint = parts.execution.executed(); // After a marker, this lies beyond its position.
+        SequenceNumber checkpoint = parts.execution().executed(); // After a marker, this lies beyond its position.
         for (Bookkeeping bookkeeping : atCheckpoint) {
             head = Bookkeeping.headOf(new StateImage.Builder(bookkeeping, Optional.empty()).build());
             StableCertificate certificate = tail.certificates().get(checkpoint);

@@ -26,7 +26,7 @@ final class OldCopy {
      * @param place where the others go on in this replica's stream
      */
     void requireCertifiedBefore(long place) {
-        if (place <= known || parts.mode() == Mode.REJOINING) {
+        if (place <= known || parts.mode.get() == Mode.REJOINING) {
             return;
         }
         known = place;

@@ -10,6 +10,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.replica.Retransmission;
+import dev.quorate.core.smr.view.Suspicion;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import java.util.LinkedHashMap;
@@ -58,7 +59,7 @@ final class OrderedStarts {
         this.streams = streams;
         this.oldCopy = oldCopy;
         this.begin = parts.epochEnd.begin().sequenceNumber();
-        this.repeating = new BackOff(Retransmission.idleTicks(parts));
+        this.repeating = new BackOff(Retransmission.idleTicks(parts.limits));
         checkpoints.set(streams::positionsAfter);
     }
 
@@ -118,7 +119,7 @@ final class OrderedStarts {
         scheduledBefore = parts.execution.scheduled();
         nothingAt = null;
         wanted.values().removeIf(certificate -> !isOverdue(certificate));
-        if (parts.permits(Mode.Permission.BLAME)) {
+        if (parts.mode.permits(Mode.Permission.BLAME)) {
             best().filter(this::isOverdue).ifPresent(own -> wanted.putIfAbsent(parts.self, own));
             if (!wanted.isEmpty() && !parts.isPrimary() && parts.synchronizer.isActive()) {
                 await(wanted.values().iterator().next(), hasMoved);
@@ -142,7 +143,7 @@ final class OrderedStarts {
         if ((isNew || hasMoved || parts.synchronizer.suspectsAlone()) && repeating.isDue(isNew)) {
             parts.effects.add(new Effect.Broadcast(seal(oldest)));
         }
-        parts.judge.onWaited(ticks, "the starts of the streams");
+        parts.judge.onWaited(ticks, Suspicion.STARTS_WAIT);
     }
 
     // --- all replicas

@@ -16,6 +16,7 @@ import dev.quorate.core.smr.replica.ProposedBytes;
 import dev.quorate.core.smr.replica.Proposer;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.replica.ValuesCheck;
+import dev.quorate.core.smr.view.Suspicion;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
 import java.util.Optional;
@@ -65,7 +66,7 @@ final class Ordering implements Proposer.Ordering {
     public void propose(SequenceNumber at, Batch batch) {
         View view = parts.view();
         if (!at.equals(proposed(view).next())) {
-            parts.synchronizer.suspect("the others have gone on without it");
+            parts.synchronizer.suspect(Suspicion.LEFT_BEHIND);
             return;
         }
         MinPrepare prepare = new MinPrepare(parts.self, view, at, batch.digest(), 0, Optional.of(batch));
@@ -169,7 +170,7 @@ final class Ordering implements Proposer.Ordering {
                 && view.equals(parts.view())
                 && parts.synchronizer.isActive()
                 && !parts.isPrimary()
-                && parts.permits(Mode.Permission.VOTE)
+                && parts.mode.permits(Mode.Permission.VOTE)
                 && parts.window.contains(slot.sequenceNumber);
         if (!may) {
             return;
@@ -188,7 +189,7 @@ final class Ordering implements Proposer.Ordering {
             }
             case REFUSED -> {
                 parts.effects.reject(RejectionReason.UNACCEPTABLE_VALUES, inView.proposal);
-                parts.synchronizer.suspect("it proposed a time or a prediction that is not acceptable");
+                parts.synchronizer.suspect(Suspicion.UNACCEPTABLE_VALUES);
             }
             case TOO_LATE, PENDING -> {}
         }

@@ -19,6 +19,7 @@ import dev.quorate.core.smr.FutureMessages;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.replica.ProposedBytes;
 import dev.quorate.core.smr.replica.ValuesCheck;
+import dev.quorate.core.smr.view.Suspicion;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
 import java.util.Optional;
@@ -74,7 +75,7 @@ final class NormalCase {
         // After a restart, the replica accepts again what it had voted for.
         if (!slot.stored && !proposed.fits(prePrepare.view(), prePrepare.sequenceNumber(), length)) {
             state.effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
-            state.synchronizer.suspect("it proposed more bytes than fit into the window");
+            state.synchronizer.suspect(Suspicion.TOO_MANY_BYTES);
             return;
         }
         proposed.add(prePrepare.view(), prePrepare.sequenceNumber(), length);
@@ -165,10 +166,7 @@ final class NormalCase {
                 .isPresent();
         state.effects.reject(
                 forged ? RejectionReason.FORGED_REQUEST : RejectionReason.UNACCEPTABLE_VALUES, slot.proposalFrame);
-        state.synchronizer.suspect(
-                forged
-                        ? "it proposed a forged request, or a message that PBFT does not order"
-                        : "it proposed a time or a prediction that is not acceptable");
+        state.synchronizer.suspect(forged ? Suspicion.FORGED_REQUEST : Suspicion.UNACCEPTABLE_VALUES);
     }
 
     /** The service has judged a prediction. */
@@ -207,7 +205,7 @@ final class NormalCase {
             onContradiction(slot.proposal, second);
             slot.batch(slot.proposal.message().digest())
                     .ifPresent(batch -> show(state.sealer.quote(slot.proposal, batch)));
-            state.synchronizer.suspect("it proposed two batches for one position");
+            state.synchronizer.suspect(Suspicion.TWO_PROPOSALS);
             return;
         }
         // After a NEW-VIEW the proposal may come again with its batch.

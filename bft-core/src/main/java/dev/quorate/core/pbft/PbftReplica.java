@@ -88,7 +88,7 @@ public final class PbftReplica extends BaseReplica {
     protected void proceed() {
         viewChanges.proceed();
         if (viewChanges.hasEntered()) {
-            parts.onEntered();
+            onEntered();
             replayHeld();
             fetchMissing();
         }

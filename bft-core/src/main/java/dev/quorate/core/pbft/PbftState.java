@@ -114,6 +114,6 @@ final class PbftState implements CatchUp.Log {
     }
 
     boolean mayVote() {
-        return parts.permits(Mode.Permission.VOTE);
+        return parts.mode.permits(Mode.Permission.VOTE);
     }
 }

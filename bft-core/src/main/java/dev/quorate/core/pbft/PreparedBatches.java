@@ -58,7 +58,8 @@ final class PreparedBatches {
     private BatchFetches from(ReplicaId sender) {
         return fetches.computeIfAbsent(
                 sender,
-                id -> new BatchFetches(state.self, state.sealer, state.effects, Retransmission.idleTicks(state.parts)));
+                id -> new BatchFetches(
+                        state.self, state.sealer, state.effects, Retransmission.idleTicks(state.parts.limits)));
     }
 
     /** A batch has come. Returns whether it was wanted here. */

@@ -2,7 +2,7 @@ package dev.quorate.core.runtime;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
-import dev.quorate.core.Identity;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.UsigConfig;
@@ -10,16 +10,19 @@ import dev.quorate.core.legacy.CompatibleMinBft;
 import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.pbft.PbftParts;
 import dev.quorate.core.pbft.PbftRules;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.execution.EpochEnd;
+import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.execution.Rejoins;
 import dev.quorate.core.smr.replica.CommonParts;
-import dev.quorate.core.smr.replica.ReplicaParts;
+import dev.quorate.core.smr.request.RequestPool;
+import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.wire.MessageValidator;
-import dev.quorate.core.wire.Sealer;
-import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,12 +58,30 @@ public final class OfflineParts {
         }
     }
 
-    /** Parts that execute batches. They sign with a key that is no member's, so their messages are worthless. */
-    public static ReplicaParts execution(ClusterConfig config) {
-        Identity nobody =
-                new Identity(SignatureScheme.named(config.signatureScheme()).generate(new SecureRandom()));
-        Sealer sealer = new Sealer(config.clusterId(), config.epoch().code(), 0, ReplicaCore.signer(config, nobody));
-        CommonParts parts = config.protocol() == Protocol.PBFT ? new PbftParts() : new CompatibleMinBft();
-        return new ReplicaParts(config, new ReplicaId(0), sealer, parts, view -> {});
+    /** An execution whose results go to no client, and the parts that hold its state. */
+    public record Executing(
+            Execution execution, Window window, EpochEnd epochEnd, SessionTable sessions, Effects effects) {}
+
+    /** Executes the batches of a configuration's epoch. */
+    public static Executing execution(ClusterConfig config) {
+        CommonParts made = config.protocol() == Protocol.PBFT ? new PbftParts() : new CompatibleMinBft();
+        Limits limits = config.limits();
+        Effects effects = new Effects();
+        Window window = new Window(limits, config.epoch().begin());
+        EpochEnd end = made.epochEnd(config, window);
+        SessionTable sessions = made.sessions(limits);
+        Rejoins rejoins =
+                new Rejoins(new ReplicaId(0), config, made.quorums(config).weak(), end, window, effects);
+        Execution execution = new Execution(
+                window,
+                end,
+                sessions,
+                rejoins,
+                made.protocolState(config),
+                new RequestPool(limits),
+                (request, result, view) -> {},
+                effects,
+                limits);
+        return new Executing(execution, window, end, sessions, effects);
     }
 }

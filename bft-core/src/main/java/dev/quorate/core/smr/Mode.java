@@ -1,7 +1,7 @@
 package dev.quorate.core.smr;
 
 /**
- * What a replica may do now. {@code ReplicaParts.mode} finds out which mode a replica is in, and every part asks for it
+ * What a replica may do now. {@code CurrentMode} finds out which mode a replica is in, and every part asks for it
  * before it does one of these things:
  *
  * <pre>

@@ -16,12 +16,14 @@ import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.smr.replica.ReplicaParts;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Collection;
@@ -342,6 +344,18 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("state", "smr", "request", "execution", "checkpoint")
             .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage(SMR + ".."))
             .because("each part of replication can be read without those that use it");
+
+    @ArchTest
+    static void theReplicasPartsOnlyConstruct(JavaClasses all) {
+        JavaClass parts = all.get(ReplicaParts.class);
+        assertThat(parts.getFields()).isNotEmpty().allSatisfy(field -> {
+            assertThat(field.getModifiers()).contains(JavaModifier.FINAL);
+            assertThat(field.getRawType().getDirectDependenciesFromSelf())
+                    .noneMatch(dependency -> dependency.getTargetClass().equals(parts));
+        });
+        assertThat(parts.getMethodReferencesFromSelf())
+                .noneMatch(reference -> reference.getTargetOwner().equals(parts));
+    }
 
     @ArchTest
     static final ArchRule PACKAGES_WITHOUT_CIRCLES = slices().matching(CORE + ".(**)")

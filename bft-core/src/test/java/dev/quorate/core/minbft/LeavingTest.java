@@ -100,7 +100,9 @@ final class LeavingTest extends StreamParts {
         List.of(leave(0, 1), leave(2, 1)).forEach(streams::accept);
         viewChanges.leftFor(new View(1));
         Verified<MinPast> ignored = past(0);
-        repeat(40_000, () -> List.of(0, 1).forEach(id -> streams.of(id(id)).capacity.addIgnored(ignored)));
+        repeat(
+                40_000,
+                () -> List.of(0, 1).forEach(id -> streams.of(id(id)).capacity.addIgnored(ignored)));
 
         assertThat(step(viewChanges::proceed).sent(MinNewView.class).get(0).left())
                 .containsExactly(SELF, id(2));

@@ -1,12 +1,13 @@
 package dev.quorate.core.minbft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.MinNewView;
+import dev.quorate.core.smr.Step;
 import dev.quorate.core.wire.Batches;
 import java.util.List;
-import dev.quorate.core.message.MinNewView;
-import dev.quorate.core.ReplicaId;
-import dev.quorate.core.smr.Step;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Replica 0 pads its stream, and shows that to replica 1 alone, which is the next primary. */
 final class PaddingStepsTest extends Solo {
@@ -19,7 +20,9 @@ final class PaddingStepsTest extends Solo {
     }
 
     private static List<ReplicaId> named(Step step) {
-        return step.sent(MinNewView.class).stream().flatMap(newView -> newView.left().stream()).toList();
+        return step.sent(MinNewView.class).stream()
+                .flatMap(newView -> newView.left().stream())
+                .toList();
     }
 
     @Test

@@ -261,7 +261,8 @@ final class StreamTest extends History {
         handle(prepare(0, 1, batch(1, Cluster.START, most - around)));
         Optional<Beginning> beginning = Optional.of(beginning(0, 0));
 
-        assertThat(stream.hasCapacityFor(prepare(0, 2, batch(2)), true, beginning)).isFalse();
+        assertThat(stream.hasCapacityFor(prepare(0, 2, batch(2)), true, beginning))
+                .isFalse();
         Batch marks = marks(checkpoint(0, 4, fromTheBeginning(3)), checkpoint(1, 4, fromTheBeginning(3)));
         assertThat(stream.hasCapacityFor(prepare(0, 2, marks), true, beginning)).isTrue();
     }

@@ -88,7 +88,8 @@ class RejoinStepsTest {
     @Test
     @DisplayName("C6 when the epoch ends for an earlier life of it, or for others, it has to ask again in the next one")
     void c6TheEpochEndsForSomethingElse() {
-        assertThat(end(Digest.sha256(Bytes.EMPTY).toBytes()).memory().hasLostStore()).isTrue();
+        assertThat(end(Digest.sha256(Bytes.EMPTY).toBytes()).memory().hasLostStore())
+                .isTrue();
     }
 
     /** It is shown that the epoch has ended for its REJOIN with that nonce. */

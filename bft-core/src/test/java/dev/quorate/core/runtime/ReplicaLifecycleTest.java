@@ -39,7 +39,8 @@ class ReplicaLifecycleTest {
 
     /** @param hasLostStore whether the replica still cannot take part */
     private static void end(ReplicaLifecycle replica, Verified<Handover> how, boolean hasLostStore) throws IOException {
-        assertThat(replica.nextEpoch(EndedEpochs.end(how, List.of(), hasLostStore))).isTrue();
+        assertThat(replica.nextEpoch(EndedEpochs.end(how, List.of(), hasLostStore)))
+                .isTrue();
     }
 
     private void loseCounter() {

@@ -15,6 +15,7 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.replica.BareReplica;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.state.Bookkeeping;
@@ -41,6 +42,7 @@ public abstract class TestParts {
     protected final List<Long> left = new ArrayList<>();
 
     protected TestCluster keys;
+    protected BareReplica bare;
     protected ReplicaParts parts;
 
     /** One of four replicas of PBFT. */
@@ -54,7 +56,8 @@ public abstract class TestParts {
 
     protected final void use(TestCluster cluster, CommonParts made) {
         keys = cluster;
-        parts = new ReplicaParts(keys.config(), SELF, keys.replicaSealer(1), made, view -> left.add(view.number()));
+        bare = new BareReplica(keys.config(), SELF, keys.replicaSealer(1), made, view -> left.add(view.number()));
+        parts = bare.parts();
     }
 
     /** What has happened since this was last asked. */

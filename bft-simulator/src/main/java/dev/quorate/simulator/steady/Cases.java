@@ -102,10 +102,15 @@ final class Cases {
                         new Case.Trial(LAN_BRIEFLY.withCalls(Workload.Calls.FAST_READS, 16, 8), hangs),
                         new Case.Trial(LAN_BRIEFLY.withCalls(Workload.Calls.ORDERED_READS, 16, 8), hangs),
                         Goal.keeps(95)),
-                new Case("backup-keeps-asking", CAMPUS, MOST, testbed -> testbed.corrupt(1, new Slowdowns.KeepAsking())),
+                new Case(
+                        "backup-keeps-asking", CAMPUS, MOST, testbed -> testbed.corrupt(1, new Slowdowns.KeepAsking())),
                 withSlowSnapshots(
                         "backup-keeps-asking-2s-snapshots", testbed -> testbed.corrupt(1, new Slowdowns.KeepAsking())),
-                new Case("backup-rejoins", METRO, MOST, testbed -> testbed.corrupt(1, testbed.behaviour(ByzantineKind.REJOINS))),
+                new Case(
+                        "backup-rejoins",
+                        METRO,
+                        MOST,
+                        testbed -> testbed.corrupt(1, testbed.behaviour(ByzantineKind.REJOINS))),
                 new Case("backup-rejoins-to-lead", METRO, MOST, deafAnd(ByzantineKind.REJOINS_TO_LEAD)));
     }
 
@@ -157,9 +162,16 @@ final class Cases {
     private static List<Case> links() {
         BiPredicate<Peer, Peer> toBackup = (from, to) -> is(from, 0) && is(to, 1);
         return List.of(
-                new Case("link-to-backup-cut", CAMPUS, MOST, testbed -> testbed.links().cut(toBackup)),
                 new Case(
-                        "link-to-backup-200ms", CAMPUS, MOST, testbed -> testbed.links().slow(toBackup, 200)),
+                        "link-to-backup-cut",
+                        CAMPUS,
+                        MOST,
+                        testbed -> testbed.links().cut(toBackup)),
+                new Case(
+                        "link-to-backup-200ms",
+                        CAMPUS,
+                        MOST,
+                        testbed -> testbed.links().slow(toBackup, 200)),
                 new Case(
                         "link-to-backup-200ms-2KiB-results",
                         LARGE_RESULTS,

@@ -96,8 +96,9 @@ final class RestoredTwin {
             throw new UncontainedError("After " + call + ", " + field.get()
                     + " differs between an object that was never restored and one that was restored" + ADVICE);
         } else if (!expected.seen().equals(actual.seen())) {
-            throw new UncontainedError(call + " gives " + expected.inWords(call) + " in an object that was never restored, but "
-                    + actual.inWords(call) + " in one that was restored" + ADVICE);
+            throw new UncontainedError(
+                    call + " gives " + expected.inWords(call) + " in an object that was never restored, but "
+                            + actual.inWords(call) + " in one that was restored" + ADVICE);
         }
     }
 

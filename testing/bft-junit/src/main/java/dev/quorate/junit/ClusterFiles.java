@@ -27,9 +27,11 @@ final class ClusterFiles {
     /** Creates a cluster, or gives the one in the plan's folder ports that are free now. */
     static ClusterFiles open(Plan plan) {
         Path path = plan.folder().orElseGet(() -> unchecked(() -> Files.createTempDirectory("quorate-test-")));
-        ClusterFiles clusterFiles = new ClusterFiles(new ClusterFolder(path), plan.folder().isEmpty());
+        ClusterFiles clusterFiles =
+                new ClusterFiles(new ClusterFolder(path), plan.folder().isEmpty());
         try {
-            return unchecked(() -> Files.exists(clusterFiles.folder.configFile()) ? clusterFiles.move() : clusterFiles.create(plan));
+            return unchecked(() ->
+                    Files.exists(clusterFiles.folder.configFile()) ? clusterFiles.move() : clusterFiles.create(plan));
         } catch (RuntimeException e) {
             clusterFiles.close();
             throw e;

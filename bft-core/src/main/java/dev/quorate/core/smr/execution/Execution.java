@@ -19,7 +19,6 @@ import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Window;
-import dev.quorate.core.smr.request.Replies;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
@@ -46,6 +45,15 @@ import java.util.function.Function;
  * moment the session table exactly matches the checkpoint.
  */
 public final class Execution {
+    /** The most status intervals for which large results may delay execution at one checkpoint. */
+    private static final int LONGEST_FOR_RESULTS = 50;
+
+    /** Gets the result of each request. */
+    @FunctionalInterface
+    public interface Replier {
+        void executed(RequestId request, Result result, View view);
+    }
+
     /** @param answered the results of those requests that were not for the service, by index */
     private record InService(
             SequenceNumber sequenceNumber, List<RequestId> requests, NavigableMap<Integer, Result> answered) {
@@ -70,8 +78,7 @@ public final class Execution {
     private final Rejoins rejoins;
     private final ProtocolState protocolState;
     private final RequestPool pool;
-    private final Consumer<List<Request>> onScheduled;
-    private final Replies replies;
+    private final Replier replies;
     private final Effects effects;
     private final History history;
     private final UnstableResults unstable;
@@ -97,6 +104,11 @@ public final class Execution {
     /** Whether the service may have dropped batches, because its map is damaged. */
     private boolean abandoned;
 
+    /** For how many status intervals execution has waited for a checkpoint after this stable one. */
+    private long ticksAtEnd;
+
+    private SequenceNumber stableBefore = SequenceNumber.ZERO;
+    private Consumer<List<Request>> onScheduled = requests -> {};
     /** Only a replay outside of a replica refuses requests. */
     private BiPredicate<Request, SequenceNumber> isRefused = (request, at) -> false;
 
@@ -107,8 +119,7 @@ public final class Execution {
             Rejoins rejoins,
             ProtocolState protocolState,
             RequestPool pool,
-            Consumer<List<Request>> onScheduled,
-            Replies replies,
+            Replier replies,
             Effects effects,
             Limits limits) {
         this.window = window;
@@ -117,7 +128,7 @@ public final class Execution {
         this.rejoins = rejoins;
         this.protocolState = protocolState;
         this.pool = pool;
-        this.onScheduled = onScheduled;
+
         this.replies = replies;
         this.effects = effects;
         this.history = new History(limits.get(Limit.HISTORY_BYTES));
@@ -134,6 +145,11 @@ public final class Execution {
      */
     public void refuse(BiPredicate<Request, SequenceNumber> requests) {
         isRefused = requests;
+    }
+
+    /** From now on, the listener gets the new requests of each position that is given to the service. */
+    public void whenScheduled(Consumer<List<Request>> listener) {
+        onScheduled = onScheduled.andThen(listener);
     }
 
     /** What was executed last. */
@@ -193,6 +209,25 @@ public final class Execution {
     /** Makes room for more results. A checkpoint for which a mended replica has vouched wrongly may never become stable. */
     public void allowMoreResults() {
         unstable.startOver();
+    }
+
+    /** A status interval has passed. */
+    public void onTick() {
+        ticksAtEnd = waitsForStable() && window.low().equals(stableBefore) ? ticksAtEnd + 1 : 0;
+        stableBefore = window.low();
+        if (ticksAtEnd > 0 && ticksAtEnd % LONGEST_FOR_RESULTS == 0) {
+            allowMoreResults();
+        }
+    }
+
+    /** Whether the service has been given everything up to the stable checkpoint, or a state from there on. */
+    public boolean hasScheduledStable() {
+        return scheduled.compareTo(window.low()) >= 0;
+    }
+
+    /** Whether this replica still has to get the state with which the epoch begins. */
+    public boolean lacksFirstState() {
+        return isBeforeEpoch(executed);
     }
 
     /** Whether this epoch began with a later state than the one at {@code at}. */

@@ -53,7 +53,7 @@ public final class Rejoins {
     private final ClusterConfig config;
     private final int weakQuorum;
     private final EpochEnd end;
-    private final Sealer sealer;
+
     private final Effects effects;
     private final long distance;
 
@@ -69,25 +69,21 @@ public final class Rejoins {
     private long ownIncarnation;
 
     private Bytes ownUsig = Bytes.EMPTY;
+    /** Null unless this replica rejoins. */
+    private Sealer sealer;
+
     private boolean askedForUsig;
     private boolean sentOwn;
     private boolean saidThatTooMany;
     private long ticksToRepeat;
 
     /** @param weakQuorum {@code f+1} */
-    public Rejoins(
-            ReplicaId self,
-            ClusterConfig config,
-            int weakQuorum,
-            EpochEnd end,
-            Sealer sealer,
-            Window window,
-            Effects effects) {
+    public Rejoins(ReplicaId self, ClusterConfig config, int weakQuorum, EpochEnd end, Window window, Effects effects) {
         this.self = self;
         this.config = config;
         this.weakQuorum = weakQuorum;
         this.end = end;
-        this.sealer = sealer;
+
         this.ticksToRepeat = (long) IDLE_INTERVALS_TO_REPEAT
                 * config.limits().get(Limit.IDLE_STATUS_INTERVAL)
                 / config.limits().get(Limit.STATUS_INTERVAL);
@@ -98,7 +94,8 @@ public final class Rejoins {
     // --- the replica that rejoins
 
     /** This replica has lost its memory. {@code nonce} is a new random number. */
-    public void begin(Bytes nonce) {
+    public void begin(Bytes nonce, Sealer own) {
+        sealer = own;
         ownNonce = nonce;
         if (config.usig().isEmpty()) {
             ownIncarnation = 1;

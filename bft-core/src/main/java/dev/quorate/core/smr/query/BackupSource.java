@@ -154,7 +154,10 @@ final class BackupSource {
         Optional<StateImage> state = checkpoints.states().at(hold.at);
         if (hasCapacity && fetch.kind() == FetchBackup.Kind.HEAD && hold.certificate != null) {
             sendHead(fetch.id());
-        } else if (!hasCapacity || fetch.kind() == FetchBackup.Kind.HEAD || state.isEmpty() || checkpoints.hasDiverged()) {
+        } else if (!hasCapacity
+                || fetch.kind() == FetchBackup.Kind.HEAD
+                || state.isEmpty()
+                || checkpoints.hasDiverged()) {
             send(new BackupPart(self, fetch.id(), Bytes.EMPTY));
         } else if (fetch.nodes().isEmpty()) {
             Bytes content = state.get().part(fetch.part());

@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.wire.Batches;
 
@@ -13,9 +14,7 @@ import dev.quorate.core.wire.Batches;
  * Decides when the primary heads for the next checkpoint without waiting for load, and with what. From level 3 on it proposes one
  * {@linkplain Batch#MARKER marker}. Below, it fills each position, with a null batch if no request waits.
  *
- * <p>A replica needs a checkpoint to {@linkplain OrderlyStop stop}, and a client to get a proof or a backup. Replicas also need one
- * if views keep changing: each view adds to memory and store, and only a stable checkpoint lets them drop that. The same holds for
- * what a service has deleted from its map.
+ * <p>{@link Reason} lists why, and how often.
  *
  * <p>Budget: a checkpoint costs a snapshot, so the primary rests before it begins a fill that others ask for. It waits until the last
  * fill's checkpoint is stable: otherwise states that are slow to write would queue up, and requests behind them. If a snapshot has held
@@ -26,6 +25,20 @@ import dev.quorate.core.wire.Batches;
  * stable, which all replicas see, bounds the rest after it.
  */
 final class CheckpointPolicy {
+    /** Every reason for a checkpoint on demand. */
+    enum Reason {
+        /** A client wants a proof or a backup. It waits for the rest and the cool-down. */
+        CLIENT,
+        /** A replica {@linkplain OrderlyStop stops}. It waits for the cool-down, and is heard once in an idle status interval. */
+        STOP,
+        /** The service has deleted much from its map. That waits for the cool-down. */
+        SHRUNK_MAP,
+        /** Views keep changing, and each adds to memory and store. */
+        VIEWS,
+        /** MinBFT has to move its starts before a faulty replica renews the epoch again. */
+        RENEWAL
+    }
+
     /** The rest lasts one status interval for this many positions between two checkpoints. */
     private static final int POSITIONS_PER_TICK = 22;
 
@@ -48,6 +61,11 @@ final class CheckpointPolicy {
     private SequenceNumber upTo = SequenceNumber.ZERO;
 
     private long ticksToRest;
+    private final long idleTicks;
+    private long ticksToNextStop;
+    private final EpochEnd epochEnd;
+    /** Whether the primary has padded towards the epoch's end in this status interval. */
+    private boolean hasPadded;
 
     /** The stable checkpoint at the last tick, and for how many more ticks the service belongs to requests after its snapshot. */
     private SequenceNumber stable = SequenceNumber.ZERO;
@@ -70,7 +88,9 @@ final class CheckpointPolicy {
 
     private long views;
 
-    CheckpointPolicy(ClusterConfig config, Window window, Execution execution) {
+    CheckpointPolicy(ClusterConfig config, Window window, EpochEnd epochEnd, Execution execution) {
+        this.epochEnd = epochEnd;
+        this.idleTicks = Retransmission.idleTicks(config.limits());
         this.window = window;
         this.execution = execution;
         this.filler =
@@ -81,9 +101,7 @@ final class CheckpointPolicy {
                 * config.limits().get(Limit.CLIENT_TIMEOUT)
                 / config.limits().get(Limit.STATUS_INTERVAL));
         if (filler.isMarker() && config.usig().isPresent() && config.epoch().renewals() > 0) {
-            // A faulty replica can end each epoch at its first checkpoint. MinBFT needs an earlier one to move the
-            // starts.
-            upTo = window.checkpointAtOrAbove(window.low().next());
+            request(Reason.RENEWAL, window.low().next());
         }
     }
 
@@ -92,11 +110,24 @@ final class CheckpointPolicy {
         return filler;
     }
 
-    /** Fills up to the checkpoint that covers {@code at}, at once. */
-    void begin(SequenceNumber at) {
+    /** Asks for the checkpoint that covers {@code at}. A request that has to wait is dropped: its cause repeats it. */
+    void request(Reason reason, SequenceNumber at) {
+        boolean mustWait =
+                switch (reason) {
+                    case CLIENT -> ticksToRest > 0 || ticksToCatchUp > 0;
+                    case STOP -> ticksToNextStop > 0 || isBusy();
+                    case SHRUNK_MAP -> isBusy();
+                    case VIEWS, RENEWAL -> false;
+                };
+        if (mustWait) {
+            return;
+        }
+        if (reason == Reason.STOP) {
+            ticksToNextStop = idleTicks;
+        }
         if (at.isAfter(upTo)) {
             upTo = window.checkpointAtOrAbove(at);
-            ticksToRest = restTicks;
+            ticksToRest = reason == Reason.RENEWAL ? 0 : restTicks;
         }
     }
 
@@ -105,29 +136,37 @@ final class CheckpointPolicy {
         views = window.low().equals(stableAtEntry) ? views + 1 : 1;
         stableAtEntry = window.low();
         if (views >= MOST_VIEWS) {
-            begin(stableAtEntry.next());
+            request(Reason.VIEWS, stableAtEntry.next());
         }
     }
 
     /** After every event: begins the fill that clients wait for, unless it is time to rest. */
     void beginIfWanted() {
-        if (ticksToRest == 0 && ticksToCatchUp == 0 && isAhead(wanted())) {
-            begin(wanted());
+        if (isAhead(wanted())) {
+            request(Reason.CLIENT, wanted());
         }
     }
 
-    /** Whether the primary has to propose something after {@code proposed}. */
-    boolean needsMoreThan(SequenceNumber proposed) {
-        return upTo.isAfter(proposed);
+    /** The checkpoint that the primary heads for. It approaches a distant end of the epoch only once in a status interval. */
+    SequenceNumber target(SequenceNumber proposed) {
+        boolean ends = epochEnd.needsMoreThan(upTo) && !(hasPadded && epochEnd.isFarFrom(proposed));
+        return ends ? epochEnd.at() : upTo;
+    }
+
+    /** The primary pads on its way to the {@link #target}. */
+    void onPadded(SequenceNumber proposed) {
+        hasPadded |= epochEnd.needsMoreThan(proposed);
     }
 
     /** Whether the last fill's checkpoint is not stable yet, or the service has yet to catch up after a snapshot. */
-    boolean isBusy() {
+    private boolean isBusy() {
         return upTo.isAfter(stable) || ticksToCatchUp > 0;
     }
 
     /** A status interval has passed, and the service has recently taken {@code lagTicks} for a batch. */
     void onTick(long lagTicks) {
+        hasPadded = false;
+        ticksToNextStop = Math.max(0, ticksToNextStop - 1);
         if (window.low().equals(stable)) {
             mostTicksToCatchUp = Math.max(0, mostTicksToCatchUp - 1);
             ticksToCatchUp = Math.max(0, ticksToCatchUp - 1);

@@ -106,9 +106,9 @@ public final class Departure {
         if (end != null && (!removed || ticks >= FAREWELL_TICKS)) {
             // No message of this epoch is binding in the next. But a replica that has lost its memory may already have
             // taken part in the next one, unless its own REJOIN ended this epoch.
-            boolean hasLostStore = parts.mode() == Mode.REJOINING
+            boolean hasLostStore = parts.mode.get() == Mode.REJOINING
                     && !parts.rejoins.isOwn(end.message().configuration());
-            if (parts.mode() == Mode.REJOINING && !hasLostStore) {
+            if (parts.mode.get() == Mode.REJOINING && !hasLostStore) {
                 parts.effects.report(
                         new Notice.Rejoined(end.message().certificate().sequenceNumber()));
             }
@@ -140,6 +140,12 @@ public final class Departure {
                         next.usig().isPresent() ? timing.uiMillis() : 0,
                         timing.tenure().filter(running -> isRenewal)),
                 parts.stateTransfer.fetched());
+    }
+
+    /** Takes over what the last epoch has {@linkplain #carryover carried over}. */
+    void inherit(Carryover carryover) {
+        parts.synchronizer.inherit(carryover.timing());
+        parts.stateTransfer.inherit(carryover);
     }
 
     /** The last state of the epoch is stable, and in the store of this replica. */

@@ -1,30 +1,66 @@
 package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.checkpoint.Checkpoints;
+import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.ReplayCheck;
+import dev.quorate.core.smr.view.Synchronizer;
+import dev.quorate.core.wire.Sealer;
 
 /**
  * Lets a replica stop with nothing to replay, so that it can start again with another version of its service. It asks the primary
  * to {@linkplain CheckpointPolicy fill} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
  * then {@link ReplayCheck} guards the replay.
  *
- * <p>Budget: a primary does this once in an idle status interval, and not while it is busy with another fill, however often a faulty replica asks.
  */
 final class OrderlyStop {
-    private final ReplicaParts parts;
+    private final ReplicaId self;
+    private final Limits limits;
+    private final Sealer sealer;
+    private final Window window;
+    private final Execution execution;
+    private final Checkpoints checkpoints;
+    private final CheckpointPolicy checkpointPolicy;
+    private final UiBudget budget;
+    private final Synchronizer synchronizer;
+    private final CurrentMode mode;
+    private final Effects effects;
 
     /** The position that the checkpoint has to cover; null unless this replica waits to stop. */
     private SequenceNumber last;
 
-    private long ticksToNextFill;
-
-    OrderlyStop(ReplicaParts parts) {
-        this.parts = parts;
+    OrderlyStop(
+            ReplicaId self,
+            Limits limits,
+            Sealer sealer,
+            Window window,
+            Execution execution,
+            Checkpoints checkpoints,
+            CheckpointPolicy checkpointPolicy,
+            UiBudget budget,
+            Synchronizer synchronizer,
+            CurrentMode mode,
+            Effects effects) {
+        this.self = self;
+        this.limits = limits;
+        this.sealer = sealer;
+        this.window = window;
+        this.execution = execution;
+        this.checkpoints = checkpoints;
+        this.checkpointPolicy = checkpointPolicy;
+        this.budget = budget;
+        this.synchronizer = synchronizer;
+        this.mode = mode;
+        this.effects = effects;
     }
 
     // --- the replica that stops
@@ -36,38 +72,37 @@ final class OrderlyStop {
     }
 
     private void ask() {
-        if (last == null || !last.isAfter(parts.window.low())) {
+        if (last == null || !last.isAfter(window.low())) {
             return;
         }
-        ReqCheckpoint request = new ReqCheckpoint(parts.self, last);
-        if (parts.isPrimary()) {
+        ReqCheckpoint request = new ReqCheckpoint(self, last);
+        if (synchronizer.isPrimary()) {
             onRequest(request);
         } else {
-            parts.effects.add(new Effect.Send(parts.primary(), parts.sealer.seal(request)));
+            effects.add(new Effect.Send(synchronizer.primary(), sealer.seal(request)));
         }
     }
 
     /** After every event: reports once that the replica may stop. One that has lost its store has nothing to replay. */
     void reportIfReady() {
-        if (last != null && (parts.mode() == Mode.REJOINING || isCovered())) {
+        if (last != null && (mode.get() == Mode.REJOINING || isCovered())) {
             last = null;
-            parts.effects.report(new Notice.ReadyToStop(parts.window.low()));
+            effects.report(new Notice.ReadyToStop(window.low()));
         }
     }
 
     /** Whether the checkpoint that has just become stable is the one for which this replica waits to stop. */
     boolean endsWithNewCheckpoint(SequenceNumber stableBefore) {
-        return last != null && last.isAfter(stableBefore) && !last.isAfter(parts.window.low());
+        return last != null && last.isAfter(stableBefore) && !last.isAfter(window.low());
     }
 
     private boolean isCovered() {
-        return !last.isAfter(parts.window.low())
-                && !last.isAfter(parts.checkpoints.states().stored());
+        return !last.isAfter(window.low()) && !last.isAfter(checkpoints.states().stored());
     }
 
     /** A status interval has passed: the request may have been lost or put off, or the primary replaced. */
     void onTick() {
-        ticksToNextFill = Math.max(0, ticksToNextFill - 1);
+
         ask();
     }
 
@@ -75,16 +110,15 @@ final class OrderlyStop {
 
     void onRequest(ReqCheckpoint request) {
         SequenceNumber at = request.sequenceNumber();
-        if (!parts.isPrimary() || ticksToNextFill > 0 || !parts.window.contains(at) || parts.checkpointPolicy.isBusy()) {
+        if (!synchronizer.isPrimary() || !window.contains(at)) {
             return;
         }
         // Never beyond the checkpoint after what is under way, whatever position a faulty replica names.
         // Without a budget nothing is under way, and repeated requests must not spend the reserve.
-        int ahead = parts.budget.permitsOrdering() ? parts.limits.get(Limit.PIPELINE_DEPTH) : 0;
-        SequenceNumber underWay = parts.execution.scheduled().plus(ahead);
+        int ahead = budget.permitsOrdering() ? limits.get(Limit.PIPELINE_DEPTH) : 0;
+        SequenceNumber underWay = execution.scheduled().plus(ahead);
         if (!at.isAfter(underWay)) {
-            parts.checkpointPolicy.begin(at);
-            ticksToNextFill = Retransmission.idleTicks(parts);
+            checkpointPolicy.request(CheckpointPolicy.Reason.STOP, at);
         }
     }
 }

@@ -59,8 +59,6 @@ public final class Proposer {
     /** Null if the service is not being asked. */
     private Asked asked;
 
-    /** Whether null batches were proposed in this status interval so that the epoch ends. */
-    private boolean hasFilled;
     /** Whether requests were proposed in this epoch since its last REJOIN. */
     private boolean hasServedClients;
     /** The REJOIN that was proposed last in this view. */
@@ -91,70 +89,67 @@ public final class Proposer {
         pipeline.startOver();
     }
 
-    /** Proposes whatever waits, as far as the pipeline and the window reach. */
+    /** Proposes whatever waits, in the order of priority, as far as the pipeline and the window reach. */
     public void proposeWaiting() {
         pipeline.onOrdered(parts.execution.scheduled(), parts.readings.wallClockMillis());
-        if (asked == null && mayFill()) {
+        proposeOwnBatch();
+        proposeRejoin();
+        SequenceNumber checkpoint = parts.checkpointPolicy.target(lastProposed);
+        proposeRequests(checkpoint.isAfter(lastProposed));
+        padUpTo(checkpoint);
+    }
+
+    private void proposeOwnBatch() {
+        if (mayFill()) {
             ordering.ownBatch(lastProposed.next()).ifPresent(this::propose);
         }
-        boolean hasBudget = parts.budget.permitsOrdering();
-        // Otherwise a replica that keeps rejoining would take each refill.
-        boolean isClientsTurn = parts.budget.excusesWaiting() && !hasServedClients && parts.pool.hasReady();
-        Optional<Verified<Rejoin>> rejoin = hasBudget && !isClientsTurn ? parts.rejoins.next() : Optional.empty();
-        while (asked == null && rejoin.isPresent() && !rejoin.equals(lastRejoin) && mayPropose()) {
-            if (!hasCapacity()) {
-                propose(parts.checkpointPolicy.filler());
-                continue;
-            }
+    }
+
+    private void proposeRejoin() {
+        Optional<Verified<Rejoin>> rejoin = parts.rejoins.next();
+        if (rejoin.isPresent()
+                && !rejoin.equals(lastRejoin)
+                && parts.budget.permitsRejoin(hasServedClients)
+                && reachCapacity(pipeline.depth())
+                && mayPropose(pipeline.depth())) {
             lastRejoin = rejoin;
             hasServedClients = false;
             propose(Batches.of(rejoin.get()));
         }
-        // On the way to the epoch's end or to a checkpoint, requests take the positions that null batches would get. A
-        // marker goes before them: it gets there in one step.
-        boolean ends =
-                parts.epochEnd.needsMoreThan(lastProposed) && (!hasFilled || !parts.epochEnd.isFarFrom(lastProposed));
-        boolean hurries = ends || needsCheckpoint();
-        boolean marks = hurries && parts.checkpointPolicy.filler().isMarker();
-        while (asked == null
-                && !marks
-                && hasBudget
-                && parts.pool.hasReady()
-                && ((hasCapacity() && !hurries) ? mayPropose() : mayFill())) {
-            if (!hasCapacity()) {
-                propose(parts.checkpointPolicy.filler());
-                continue;
-            }
+    }
+
+    /** On the way to a checkpoint, requests take the positions of null batches. A marker goes first: it gets there in one step. */
+    private void proposeRequests(boolean headsForCheckpoint) {
+        if (!parts.budget.permitsOrdering()
+                || (headsForCheckpoint && parts.checkpointPolicy.filler().isMarker())) {
+            return;
+        }
+        int depth = headsForCheckpoint ? pipeline.deepest() : pipeline.depth();
+        while (parts.pool.hasReady() && reachCapacity(pipeline.deepest()) && mayPropose(depth)) {
             List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, maxBytes);
             if (requests.isEmpty()) {
                 return;
-            }
-            if (predicts) {
+            } else if (predicts) {
                 ask(requests);
             } else {
                 propose(requests, Bytes.EMPTY);
             }
         }
-        while (asked == null && ends && parts.epochEnd.needsMoreThan(lastProposed) && mayFill()) {
-            hasFilled = true;
+    }
+
+    private void padUpTo(SequenceNumber checkpoint) {
+        while (checkpoint.isAfter(lastProposed) && mayFill()) {
+            parts.checkpointPolicy.onPadded(lastProposed);
             propose(parts.checkpointPolicy.filler());
         }
-        while (asked == null && needsCheckpoint() && mayFill()) {
+    }
+
+    /** Pads the rest of a section whose bytes are used up. Returns whether the next position has capacity. */
+    private boolean reachCapacity(int depth) {
+        while (!hasCapacity() && mayPropose(depth)) {
             propose(parts.checkpointPolicy.filler());
         }
-    }
-
-    private boolean needsCheckpoint() {
-        return parts.checkpointPolicy.needsMoreThan(lastProposed);
-    }
-
-    /** A status interval has passed. */
-    void onTick() {
-        hasFilled = false;
-    }
-
-    private boolean mayPropose() {
-        return mayPropose(pipeline.depth());
+        return hasCapacity();
     }
 
     /**
@@ -171,8 +166,9 @@ public final class Proposer {
 
     private boolean mayPropose(int depth) {
         return parts.isPrimary()
+                && asked == null
                 && parts.synchronizer.isActive()
-                && parts.permits(Mode.Permission.VOTE)
+                && parts.mode.permits(Mode.Permission.VOTE)
                 && openProposals() < depth
                 && parts.window.contains(lastProposed.next())
                 && !parts.epochEnd.isBelow(lastProposed.next())

@@ -42,8 +42,8 @@ public final class RequestHandler {
         boolean isNew = !answerAgain(id) && offer(request);
         parts.budget.onRequest(request.message());
         // A faulty replica can replay any request. And clients send each one to the primary first.
-        if (!request.isForwarded() && !(isNew && parts.isPrimary()) && !parts.budget.excusesWaiting()) {
-            parts.judge.onRepeated(request.message());
+        if (!request.isForwarded() && !(isNew && parts.isPrimary())) {
+            parts.waits.onRepeated(request.message());
         }
     }
 

@@ -74,16 +74,12 @@ public final class Retransmission {
         this.parts = parts;
         this.progress = progress;
         this.interval = parts.limits.period(Limit.STATUS_INTERVAL);
-        this.idleTicks = idleTicks(parts);
+        this.idleTicks = idleTicks(parts.limits);
         this.backOff = new BackOff(idleTicks);
     }
 
     /** How many status intervals make an idle one: nothing is repeated more rarely than that. */
-    public static long idleTicks(ReplicaParts parts) {
-        return idleTicks(parts.limits);
-    }
-
-    static long idleTicks(Limits limits) {
+    public static long idleTicks(Limits limits) {
         return Math.max(1, limits.get(Limit.IDLE_STATUS_INTERVAL) / limits.get(Limit.STATUS_INTERVAL));
     }
 
@@ -114,7 +110,7 @@ public final class Retransmission {
         Situation now = situation();
         boolean changed = !now.equals(before);
         before = now;
-        boolean stuck = lacksSomething() && !moves && !parts.isBusy();
+        boolean stuck = lacksSomething() && !moves && !parts.mode.isBusy();
         if (stuck ? backOff.isDue(changed) : ticksSinceStatus >= idleTicks) {
             broadcast();
             if (stuck) {

@@ -95,6 +95,11 @@ final class UiBudget {
         return hasSignedChange() || budget.filter(UsigBudget::isSpent).isEmpty();
     }
 
+    /** With a low budget, clients go first: a replica that keeps rejoining would take each refill. */
+    boolean permitsRejoin(boolean hasServedClients) {
+        return permitsOrdering() && (hasServedClients || !excusesWaiting() || !pool.hasReady());
+    }
+
     /** Whether a correct primary may be keeping requests and REJOINs waiting. */
     boolean excusesWaiting() {
         return budget.filter(UsigBudget::isLow).isPresent() && !hasSignedChange();

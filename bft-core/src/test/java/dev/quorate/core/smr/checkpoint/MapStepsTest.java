@@ -331,12 +331,12 @@ class MapStepsTest extends TestParts {
 
         assertThat(step(() -> repeat(2, () -> transfer.onDamaged("why"))).notices(Notice.StateDamaged.class))
                 .containsExactly(new Notice.StateDamaged("why"));
-        assertThat(parts.mode()).isEqualTo(Mode.DIVERGED);
+        assertThat(parts.mode.get()).isEqualTo(Mode.DIVERGED);
         assertThat(step(() -> schedule(batch(2))).effects()).isEmpty();
 
         finish(begin(4));
         assertThat(step(transfer::onInstalled).of(Effect.Halt.class)).isEmpty();
-        assertThat(parts.mode()).isEqualTo(Mode.NORMAL);
+        assertThat(parts.mode.get()).isEqualTo(Mode.NORMAL);
         assertThat(step(() -> executeUpTo(6)).of(Effect.Halt.class)).isEmpty();
         assertThat(parts.execution.executed()).isEqualTo(seq(6));
     }
@@ -349,7 +349,7 @@ class MapStepsTest extends TestParts {
         transfer.onNotInstalled("why");
 
         assertThat(transfer.isRunning()).isFalse();
-        assertThat(parts.mode()).isEqualTo(Mode.DIVERGED);
+        assertThat(parts.mode.get()).isEqualTo(Mode.DIVERGED);
         transfer.start(parts.checkpoints.certificate());
         finish(receive(new StatePart(id(2), seq(4), 0, state.part(0))).effects().get(0));
         assertThat(transfer.onInstalled()).isTrue();

@@ -45,7 +45,7 @@ class ExecutionTest extends TestParts {
     }
 
     private Step completes(long at, Result... results) {
-        return step(() -> parts.onExecuted(new Event.Executed(seq(at), List.of(results))));
+        return step(() -> bare.complete(new Event.Executed(seq(at), List.of(results))));
     }
 
     private void waits(Verified<Request> request) {
@@ -191,9 +191,9 @@ class ExecutionTest extends TestParts {
         completes(4, Result.ok(Bytes.wrap(new byte[20_000])));
         assertThat(parts.execution.waitsForStable()).isTrue();
 
-        repeat(49, () -> parts.onTick(false));
+        repeat(49, () -> bare.passInterval(false));
         assertThat(parts.execution.waitsForStable()).isTrue();
-        parts.onTick(false);
+        bare.passInterval(false);
         assertThat(parts.execution.waitsForStable()).as("but not for ever").isFalse();
     }
 

@@ -57,7 +57,7 @@ class RejoinsStepsTest extends TestParts {
     void c6OnlyAReplicaThatHasLostItsStoreSendsARejoinInEachInterval() {
         assertThat(step(parts.rejoins::onTick).effects()).isEmpty();
 
-        parts.rejoins.begin(NONCE);
+        parts.rejoins.begin(NONCE, parts.sealer);
 
         repeat(
                 2,
@@ -69,7 +69,7 @@ class RejoinsStepsTest extends TestParts {
     @Test
     void c6InMinBftItFirstAsksOnceForTheNextGenerationOfItsUsig() {
         use(TestCluster.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
-        parts.rejoins.begin(NONCE);
+        parts.rejoins.begin(NONCE, parts.sealer);
         assertThat(step(() -> repeat(2, parts.rejoins::onTick)).effects()).containsExactly(new Effect.RenewUsig(1));
         UsigIdentity renewed = TestUsigs.of(1, 3).identity();
 
@@ -81,7 +81,7 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void k1OnlyARenewalWithItsOwnNonceIsForThisReplica() {
-        parts.rejoins.begin(NONCE);
+        parts.rejoins.begin(NONCE, parts.sealer);
 
         assertThat(parts.rejoins.isOwn(renewalFor(1, NONCE))).isTrue();
         assertThat(parts.rejoins.isOwn(renewalFor(1, OTHER.toBytes()))).isFalse();
@@ -90,7 +90,7 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void c7ItSaysOnceThatTooManyRejoin() {
-        parts.rejoins.begin(NONCE);
+        parts.rejoins.begin(NONCE, parts.sealer);
         assertThat(step(parts.rejoins::onTick).notices(Notice.TooManyRejoin.class))
                 .isEmpty();
 
@@ -111,7 +111,7 @@ class RejoinsStepsTest extends TestParts {
 
         assertThat(parts.rejoins.next()).contains(rejoin(2, OTHER.toBytes()));
         assertThat(parts.rejoins.oldestWaiting()).isEqualTo(3);
-        parts.onEntered();
+        bare.enter();
         assertThat(parts.rejoins.oldestWaiting()).isZero();
     }
 
@@ -133,7 +133,7 @@ class RejoinsStepsTest extends TestParts {
 
         assertThat(IntStream.rangeClosed(1, 8)
                         .filter(tick ->
-                                step(() -> parts.onTick(false)).effects().equals(passedOn)))
+                                step(() -> bare.passInterval(false)).effects().containsAll(passedOn)))
                 .containsExactly(1, 2, 4, 8);
     }
 

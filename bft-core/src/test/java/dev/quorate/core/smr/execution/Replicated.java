@@ -35,7 +35,7 @@ final class Replicated {
         Window window = new Window(config.limits(), config.epoch().begin());
         int weak = QuorumSystem.of(config.protocol(), config.n()).weak();
         this.end = new EpochEnd(config, window);
-        this.rejoins = new Rejoins(SELF, config, weak, end, keys.replicaSealer(0), window, new Effects());
+        this.rejoins = new Rejoins(SELF, config, weak, end, window, new Effects());
     }
 
     /** Another replica that gets the state of this one, or this one after a restart. */

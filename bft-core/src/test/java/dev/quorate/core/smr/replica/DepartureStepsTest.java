@@ -65,7 +65,7 @@ class DepartureStepsTest extends TestParts {
     void aReplicaThatIsBehindStoresTheProofOnceAndLeavesWithWhatItHasLearned() {
         Verified<Handover> handover = handover(renewal);
         Carryover learned = new Carryover(new Carryover.Timing(2, 0, TENURE), new TreeMap<>(Map.of(ROOT, Bytes.EMPTY)));
-        parts.inherit(learned);
+        bare.inherit(learned);
         assertThat(ends()).isEmpty();
 
         assertThat(step(() -> repeat(2, () -> departure.onHandover(handover))).effects())
@@ -89,7 +89,7 @@ class DepartureStepsTest extends TestParts {
 
     @Test
     void aChangeBeginsANewTenureAndItsViewTimeoutIsNotMultipliedByOldDoublings() {
-        parts.inherit(new Carryover(new Carryover.Timing(6, 0, TENURE), new TreeMap<>()));
+        bare.inherit(new Carryover(new Carryover.Timing(6, 0, TENURE), new TreeMap<>()));
         String next = ClusterChange.of(keys.config())
                 .limit(Limit.VIEW_TIMEOUT, 7_000)
                 .next()
@@ -103,7 +103,7 @@ class DepartureStepsTest extends TestParts {
     @Test
     void aReplicaThatHasExecutedTheEndWritesItsLastStateFirst() {
         executeTheEnd();
-        assertThat(parts.mode()).isEqualTo(Mode.STALE);
+        assertThat(parts.mode.get()).isEqualTo(Mode.STALE);
         departure.onHandover(handover(renewal));
         assertThat(ends()).isEmpty();
 

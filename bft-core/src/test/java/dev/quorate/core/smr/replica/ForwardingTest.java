@@ -90,9 +90,9 @@ class ForwardingTest extends TestParts {
         assertThat(arrive(4, 100_000)).isEmpty();
 
         parts.synchronizer.resume(new View(2), true);
-        assertThat(sessionsIn(step(parts::onEntered))).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(sessionsIn(step(bare::enter))).containsExactly(1L, 2L, 3L, 4L);
 
         parts.synchronizer.resume(new View(3), true);
-        assertThat(sessionsIn(step(parts::onEntered))).isEmpty();
+        assertThat(sessionsIn(step(bare::enter))).isEmpty();
     }
 }

@@ -31,20 +31,22 @@ import org.junit.jupiter.api.Test;
 /** Which mode a replica is in, and whom it blames there. */
 class ModeStepsTest extends TestParts {
     private Step ticks(int count) {
-        return step(() -> repeat(count, () -> parts.onTick(false)));
+        return step(() -> repeat(count, () -> bare.passInterval(false)));
     }
 
     @Test
     void aServiceThatFinishesNothingInAnIntervalPutsItsReplicaBehind() {
         schedule(Batches.nullBatch());
-        parts.onTick(true);
-        assertThat(parts.mode()).isEqualTo(Mode.NORMAL);
+        bare.passInterval(true);
+        assertThat(parts.mode.get()).isEqualTo(Mode.NORMAL);
 
-        parts.onTick(false);
-        assertThat(parts.mode()).isEqualTo(Mode.BEHIND);
+        bare.passInterval(false);
+        assertThat(parts.mode.get()).isEqualTo(Mode.BEHIND);
 
         parts.synchronizer.resume(new View(2), false);
-        assertThat(parts.mode()).as("a NEW-VIEW does not depend on the service").isEqualTo(Mode.NORMAL);
+        assertThat(parts.mode.get())
+                .as("a NEW-VIEW does not depend on the service")
+                .isEqualTo(Mode.NORMAL);
     }
 
     @Test
@@ -82,7 +84,7 @@ class ModeStepsTest extends TestParts {
     void aReplicaThatIsStillWritingTheLastStateOfItsEpochBlamesNobody() {
         parts.pool.offer(request(0, 1, 1), 0);
         schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, ROOT.toBytes(), Bytes.EMPTY))));
-        parts.onExecuted(new Event.Executed(seq(1), List.of()));
+        bare.complete(new Event.Executed(seq(1), List.of()));
         executeUpTo(4);
 
         assertThat(ticks(200).sent(ReqViewChange.class)).isEmpty();
@@ -91,10 +93,10 @@ class ModeStepsTest extends TestParts {
     @Test
     void c6APrimaryThatOrdersNothingOnTheWayToTheEndIsSuspectedAndTheNextOneGetsTheFullTime() {
         schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, ROOT.toBytes(), Bytes.EMPTY))));
-        parts.onExecuted(new Event.Executed(seq(1), List.of()));
+        bare.complete(new Event.Executed(seq(1), List.of()));
         assertThat(ticks(10).sent(ReqViewChange.class)).isEmpty();
 
-        parts.onEntered();
+        bare.enter();
 
         assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
         assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
@@ -114,11 +116,11 @@ class ModeStepsTest extends TestParts {
     @Test
     void executedBatchesShortenTheTimeoutAgain() {
         use(4, Limits.defaults());
-        parts.inherit(new Carryover(new Carryover.Timing(1, 0, Optional.empty()), new TreeMap<>()));
+        bare.inherit(new Carryover(new Carryover.Timing(1, 0, Optional.empty()), new TreeMap<>()));
 
         for (int at = 1; at <= 32; at++) {
             schedule(Batches.nullBatch());
-            parts.onExecuted(new Event.Executed(seq(at), List.of()));
+            bare.complete(new Event.Executed(seq(at), List.of()));
         }
 
         assertThat(parts.synchronizer.timeoutTicks()).isEqualTo(10);
@@ -132,20 +134,20 @@ class ModeStepsTest extends TestParts {
         requests.onRequest(request);
         requests.onRequest(request(0, 1, RequestId.QUESTION));
         schedule(batch(1));
-        parts.onExecuted(new Event.Executed(seq(1), List.of(Result.ok(ROOT.toBytes()))));
+        bare.complete(new Event.Executed(seq(1), List.of(Result.ok(ROOT.toBytes()))));
 
         Step step = step(() -> repeat(2, () -> requests.onRequest(request)));
 
         assertThat(step.of(Effect.SendToClient.class)).hasSize(1);
         assertThat(announced).hasSize(1);
-        parts.onTick(true);
+        bare.passInterval(true);
         assertThat(step(() -> requests.onRequest(request)).of(Effect.SendToClient.class))
                 .hasSize(1);
     }
 
     @Test
     void aReplicaThatHasLostItsStoreVouchesForNoState() {
-        parts.learn();
+        parts.mode.onStoreLost();
         parts.checkpoints.begin(seq(4), Bookkeeping.of(Bytes.EMPTY));
 
         assertThat(step(() -> parts.checkpoints.complete(new Event.SnapshotTaken(seq(4), state())))

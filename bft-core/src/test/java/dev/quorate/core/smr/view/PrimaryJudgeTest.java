@@ -194,8 +194,9 @@ class PrimaryJudgeTest extends TestParts {
     void anythingThatWaitsForATenureIsAComplaint() {
         asksWithin(TENURE);
 
-        assertThat(asks(() -> judge.onWaited(TENURE - 1, "it"))).isFalse();
-        assertThat(asks(() -> judge.onWaited(TENURE, "it"))).isTrue();
+        assertThat(asks(() -> judge.onWaited(TENURE - 1, Suspicion.REJOIN_WAITS)))
+                .isFalse();
+        assertThat(asks(() -> judge.onWaited(TENURE, Suspicion.REJOIN_WAITS))).isTrue();
     }
 
     @Test

@@ -36,7 +36,7 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     private Step suspects() {
-        return step(() -> synchronizer.suspect("a reason"));
+        return step(() -> synchronizer.suspect(Suspicion.TWO_PROPOSALS));
     }
 
     private Step timerFires(long view) {
@@ -111,7 +111,7 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     private Step complains() {
-        return step(() -> synchronizer.complain("a reason"));
+        return step(() -> synchronizer.suspect(Suspicion.REJOIN_WAITS));
     }
 
     @Test

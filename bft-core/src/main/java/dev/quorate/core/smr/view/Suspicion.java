@@ -1,0 +1,58 @@
+package dev.quorate.core.smr.view;
+
+import java.util.Locale;
+
+/**
+ * Every reason for which a replica asks for another primary (docs/pbft.md, "Replacing a primary"). Only the primary, or a link to it,
+ * can cause one that acts {@linkplain When#AT_ONCE at once}. Any member can cause the others.
+ */
+public enum Suspicion {
+    // The primary is gone or silent.
+    DISCONNECTED(When.AT_ONCE, "the connection to it is lost"),
+    NO_NEW_VIEW(When.AT_ONCE, "its NEW-VIEW did not come"),
+    SILENCE(When.AT_ONCE, "it has ordered nothing for %s ms"),
+
+    // The primary gives up its view. Only the primary itself finds the last two.
+    RESIGNS(When.AT_ONCE, "it asks for another one itself"),
+    LEFT_BEHIND(When.AT_ONCE, "the others have gone on without it"),
+    LACKS_FIRST_STATE(When.AT_ONCE, "this replica has to get the state first with which the epoch begins"),
+
+    // The primary has sent what this replica cannot accept.
+    TWO_PROPOSALS(When.AT_ONCE, "it proposed two batches for one position"),
+    TOO_MANY_BYTES(When.AT_ONCE, "it proposed more bytes than fit into the window"),
+    FORGED_REQUEST(When.AT_ONCE, "it proposed a forged request, or a message that PBFT does not order"),
+    UNACCEPTABLE_VALUES(When.AT_ONCE, "it proposed a time or a prediction that is not acceptable"),
+    WRONG_MESSAGE(When.AT_ONCE, "it said what no correct replica says"),
+    OLD_CHECKPOINT(When.AT_ONCE, "its stable checkpoint is too old to begin a view with"),
+    OVERDRAWN_BUDGET(When.AT_ONCE, "it orders more than the budget of this replica's USIG allows"),
+
+    // Somebody is served badly.
+    CLIENT_COMPLAINS(When.AFTER_TENURE, "%s complains that its calls are slow"),
+    REQUEST_WAITS(When.AFTER_TENURE, "it keeps a request of %s waiting"),
+    REJOIN_WAITS(When.AFTER_TENURE, "it keeps a REJOIN waiting"),
+    CHECKPOINT_WAITS(When.AFTER_TENURE, "it keeps a checkpoint waiting"),
+    STARTS_WAIT(When.AFTER_TENURE, "it keeps the starts of the streams waiting");
+
+    private enum When {
+        AT_ONCE,
+        /** A complaint: it needs no proof, because it counts only when the primary has had its {@link Tenure}. */
+        AFTER_TENURE
+    }
+
+    private final When when;
+    private final String text;
+
+    Suspicion(When when, String text) {
+        this.when = when;
+        this.text = text;
+    }
+
+    boolean actsAtOnce() {
+        return when == When.AT_ONCE;
+    }
+
+    /** The sentence for logs and listeners. */
+    String describe(Object... details) {
+        return String.format(Locale.ROOT, text, details);
+    }
+}
