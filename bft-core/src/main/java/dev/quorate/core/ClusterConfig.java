@@ -234,7 +234,8 @@ public record ClusterConfig(
     private static void requireLevel(Versions versions, Limits limits, NumberRanges revokedClients) {
         for (Limit limit : limits.changed().keySet()) {
             if (!Limits.existsAt(limit, versions)) {
-                throw new IllegalArgumentException(limit.configName() + " needs level 3: raise the level first");
+                throw new IllegalArgumentException(
+                        limit.configName() + " needs level " + Limits.firstLevel(limit) + ": raise the level first");
             }
         }
         if (!revokedClients.isEmpty() && !versions.has(Versions.Feature.REVOKED_CLIENTS)) {

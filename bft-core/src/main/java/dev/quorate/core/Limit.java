@@ -103,7 +103,14 @@ public enum Limit {
             "MiB",
             "outcomes of calls with a key that are kept for one client; 0 refuses such calls"),
     KEYED_CALL_SECONDS(
-            "keyedCallSeconds", 86_400, 1, 1 << 30, "s", "how long the outcome of a call with a key is kept at least");
+            "keyedCallSeconds", 86_400, 1, 1 << 30, "s", "how long the outcome of a call with a key is kept at least"),
+    PRIMARY_TRIAL_SECONDS(
+            "primaryTrialSeconds",
+            600,
+            0,
+            1 << 20,
+            "s",
+            "in this time, up to f other primaries are tried for speed; 0 compares no primaries");
 
     private final String configName;
     private final int defaultValue;

@@ -95,7 +95,11 @@ public final class Limits {
     }
 
     static boolean existsAt(Limit limit, Versions versions) {
-        return !FROM_LEVEL_3.contains(limit) || versions.has(Versions.Feature.CONTAINED_CALLS);
+        return versions.level() >= firstLevel(limit);
+    }
+
+    static int firstLevel(Limit limit) {
+        return limit == Limit.PRIMARY_TRIAL_SECONDS ? 4 : FROM_LEVEL_3.contains(limit) ? 3 : 1;
     }
 
     @SuppressWarnings("EnumOrdinal") // Only an index in memory.

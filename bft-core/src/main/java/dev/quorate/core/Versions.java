@@ -43,7 +43,9 @@ public record Versions(int level, int service) {
         /** Level 4: {@code maxCallNodeBytes} does not apply to a {@link MapService} that another service wraps. */
         WRAPPED_MAP_BUDGET(4),
         /** Level 4: the configuration's text ends with a required key in every epoch, so that a text that was cut short is refused. */
-        REQUIRED_LAST_KEY(4);
+        REQUIRED_LAST_KEY(4),
+        /** Level 4: clients compare a primary with its predecessors. */
+        COMPARED_PRIMARIES(4);
 
         private final int level;
 

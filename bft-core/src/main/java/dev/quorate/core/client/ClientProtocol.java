@@ -476,7 +476,7 @@ public final class ClientProtocol {
             return;
         }
         if (request.state != Outstanding.State.EXECUTED && !id.isQuestion()) {
-            complaints.onExecuted(request);
+            complaints.onExecuted(request, view.primary(n));
         }
         outstanding.onExecuted(request, effects);
         if (agreed.whole().isPresent()) {

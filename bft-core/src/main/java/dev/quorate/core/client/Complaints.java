@@ -10,6 +10,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -20,7 +21,10 @@ import java.util.TreeSet;
  * way together share their time. Once in a retry, the session complains if the debt exceeds {@value #GRACE_RETRIES} retries. So one
  * pause of a healthy primary is forgiven, but on average its calls must keep the allowance.
  *
- * <p>Before it adds to the debt, the session measures the round trip again, with a question that replicas answer at once.
+ * <p>Otherwise it sends a comparison, if its calls take longer than the links explain, and twice as long as under
+ * {@linkplain PrimaryTimes earlier primaries}.
+ *
+ * <p>Before either, the session measures the round trip again, with a question that replicas answer at once.
  */
 final class Complaints {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.COMPLAIN, 0);
@@ -30,6 +34,7 @@ final class Complaints {
     private final ClientId self;
     private final CallTimes times;
     private final OutstandingRequests outstanding;
+    private final PrimaryTimes primaries = new PrimaryTimes();
     private Sealer sealer;
     private int available;
 
@@ -58,6 +63,7 @@ final class Complaints {
     /** The debt outlasts the epoch, because a faulty replica can end that. */
     void configure(ClusterConfig config, Sealer by) {
         sealer = by;
+        primaries.configure(config);
         available = config.n() - config.f();
         probe = null;
     }
@@ -71,7 +77,8 @@ final class Complaints {
     }
 
     /** An outstanding request has been executed. */
-    void onExecuted(Outstanding request) {
+    void onExecuted(Outstanding request, ReplicaId primary) {
+        primaries.onCall(primary, times.now() - request.firstSentAt, times.now());
         mostUnderWay = Math.max(mostUnderWay, outstanding.size());
         heaviest = Math.max(heaviest, outstanding.weight());
         long over = excessOf(request);
@@ -88,7 +95,8 @@ final class Complaints {
     void onTimer(long session, List<ClientEffect> effects) {
         Outstanding oldest = outstanding.oldestUnexecuted();
         isTimerRunning = false;
-        if (probe == null && lateness(oldest) == 0) {
+        primaries.onReview();
+        if (probe == null && lateness(oldest) == 0 && comparison().isEmpty()) {
             review(oldest, effects);
         } else {
             probe(session, effects);
@@ -135,6 +143,21 @@ final class Complaints {
         return Math.max(0, nanos - times.allowanceForLinks());
     }
 
+    private Optional<Complaint> comparison() {
+        long usual = primaries.usual();
+        long best = primaries.best(times.now());
+        long late = usual - Math.max(times.allowanceForLinks(), 2 * best);
+        return late > 0
+                ? Optional.of(new Complaint(
+                        self, millis(late), Math.max(heaviest, outstanding.weight()), millis(usual), millis(best)))
+                : Optional.empty();
+    }
+
+    /** Rounds up: 0 means that there is no figure. */
+    private static long millis(long nanos) {
+        return Duration.ofNanos(nanos).plusMillis(1).minusNanos(1).toMillis();
+    }
+
     private void review(Outstanding oldest, List<ClientEffect> effects) {
         long grace = GRACE_RETRIES * times.configuredRetry();
         long late = lateness(oldest);
@@ -143,6 +166,8 @@ final class Complaints {
             Complaint complaint =
                     new Complaint(self, Duration.ofNanos(late).toMillis(), Math.max(heaviest, outstanding.weight()));
             effects.add(new ClientEffect.SendToAll(sealer.seal(complaint)));
+        } else {
+            comparison().ifPresent(slower -> effects.add(new ClientEffect.SendToAll(sealer.seal(slower))));
         }
         calls = 0;
         mostUnderWay = 1;

@@ -1,15 +1,40 @@
 package dev.quorate.core.message;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Versions;
+import java.time.Duration;
 
 /**
  * COMPLAINT: a client's calls are slow. It needs no proof, because it counts only when the primary has had its tenure. Clients send
  * it at every level: a release that does not know it drops it.
  *
+ * <p>From level 4 on, it may be only a <i>comparison</i>: the calls keep their allowance, but another primary might be faster.
+ *
  * @param lateMillis by how much the slowest recent call has exceeded the time that the client allows
  * @param bytes the {@linkplain Request#weight weight} of what the session has in flight
+ * @param callMillis in a comparison, how long a call usually takes; otherwise 0
+ * @param earlierMillis in a comparison, how long a call took under the best of the last {@code f} primaries; 0 if that is unknown
  */
-public record Complaint(ClientId client, long lateMillis, long bytes) implements ClientMessage {
+public record Complaint(ClientId client, long lateMillis, long bytes, long callMillis, long earlierMillis)
+        implements ClientMessage {
+    /** A complaint of calls that exceed their allowance. */
+    public Complaint(ClientId client, long lateMillis, long bytes) {
+        this(client, lateMillis, bytes, 0, 0);
+    }
+
+    /** How long a primary's figure and a trial count in a cluster; zero if it compares no primaries. */
+    public static Duration trialPeriod(ClusterConfig config) {
+        return config.versions().has(Versions.Feature.COMPARED_PRIMARIES) && config.f() > 0
+                ? Duration.ofSeconds(config.limits().get(Limit.PRIMARY_TRIAL_SECONDS))
+                : Duration.ZERO;
+    }
+
+    public boolean isComparison() {
+        return callMillis > 0;
+    }
+
     @Override
     public MessageType type() {
         return MessageType.COMPLAINT;

@@ -106,23 +106,24 @@ final class Ordering implements Proposer.Ordering {
 
     /**
      * The new primary passes over the first positions of its beginning, as far as it has seen them committed: each would cost every
-     * replica a UI. The others find the same votes in the streams, unless one of these holds more than they can read.
+     * replica a UI. The others find the same votes in the streams, unless one of these is long, or holds more than they can read.
      */
     void skipCommitted(Beginning beginning) {
         if (streams.all().stream().anyMatch(stream -> stream.capacity.isOverfull())) {
             return;
         }
         for (SequenceNumber at = proposed(beginning.view()).next();
-                !at.isAfter(beginning.high()) && isCommitted(at);
+                !at.isAfter(beginning.high()) && maySkip(at);
                 at = proposed.next()) {
             proposed = parts.window.endOf(at, beginning.demanded(at));
             proposedIn = beginning.view();
         }
     }
 
-    private boolean isCommitted(SequenceNumber at) {
+    private boolean maySkip(SequenceNumber at) {
         return !at.isAfter(parts.window.low())
-                || log.find(at).flatMap(MinBftSlot::committedBatch).isPresent();
+                || (log.find(at).flatMap(MinBftSlot::committedBatch).isPresent()
+                        && streams.all().stream().noneMatch(streams::isLong));
     }
 
     /** The last position that this replica proposed or passed over as the primary of {@code view}, or the one before the view's first. */

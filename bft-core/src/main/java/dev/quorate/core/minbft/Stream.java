@@ -44,6 +44,9 @@ final class Stream {
     private final Waiting waiting;
     private long start = 1;
     private long next = 1;
+    private long paddingBytes;
+    /** The counter of the last VIEW-CHANGE that counts. */
+    private long leftAt;
     /** The last VIEW-CHANGE before the start. */
     private Optional<StreamPosition.Left> leftBeforeStart = Optional.empty();
 
@@ -140,6 +143,7 @@ final class Stream {
 
     /** Accounts for the room that a handled message takes. */
     private void weigh(long counter, Verified<? extends ReplicaMessage> said) {
+        paddingBytes += idle.contains(counter) ? StreamCapacity.weight(said) : 0;
         if (idle.contains(counter) || sender.isSettled(said.message())) {
             capacity.addIgnored(said);
         } else if (said.message() instanceof MinPrepare prepare && sender.hasChosen(prepare)) {
@@ -151,6 +155,11 @@ final class Stream {
     void shrink(UnaryOperator<Verified<? extends ReplicaMessage>> needed) {
         log.replaceAll((counter, said) -> needed.apply(said));
         waiting.shrink(needed);
+        weighAgain();
+    }
+
+    private void weighAgain() {
+        paddingBytes = 0;
         capacity.empty();
         log.forEach(this::weigh);
     }
@@ -163,10 +172,21 @@ final class Stream {
 
         if (counts) {
             sender.note(first.getValue().message(), first.getKey(), beginning);
+            leftAt = leftBy(first.getValue()).isPresent() ? first.getKey() : leftAt;
         } else {
             idle.add(first.getKey());
         }
         weigh(first.getKey(), first.getValue());
+    }
+
+    /** What its messages that do not count take up. */
+    long paddingBytes() {
+        return paddingBytes;
+    }
+
+    /** The VIEW-CHANGE with which the sender went to its present view, unless that lies before the start. */
+    Optional<Verified<? extends ReplicaMessage>> lastViewChange() {
+        return Optional.ofNullable(log.get(leftAt));
     }
 
     /** The votes that count, for positions above {@code low}. */
@@ -206,8 +226,7 @@ final class Stream {
         if (!isOwn) {
             sender.settle(after);
         }
-        capacity.empty();
-        log.forEach(this::weigh);
+        weighAgain();
     }
 
     private void moveStart(StreamPosition position, SequenceNumber after, View lastKnown) {

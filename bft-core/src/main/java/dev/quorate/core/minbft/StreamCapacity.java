@@ -67,7 +67,7 @@ final class StreamCapacity {
         ignoredBytes += weight(message);
     }
 
-    private static long weight(Verified<?> message) {
+    static long weight(Verified<?> message) {
         return Footprint.of(message.frame().length()) + OVERHEAD_BYTES;
     }
 

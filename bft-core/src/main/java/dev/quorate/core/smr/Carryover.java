@@ -4,6 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
  *
  * @param chunks what an unfinished state transfer has fetched, by digest
  */
-public record Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
+public record Carryover(Timing timing, Judging judging, CoolDown coolDown, SortedMap<Digest, Bytes> chunks) {
     public static final Carryover NONE = new Carryover(new Timing(0, 0, Optional.empty()), new TreeMap<>());
 
     /**
@@ -23,8 +24,26 @@ public record Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
      * @param doublings how often the view timeout has doubled
      * @param uiMillis how long a UI takes; 0 in PBFT
      * @param tenure the running tenure; empty if the next epoch's first primary begins a new one
+     * @param failed the primaries that count towards the next doubling, the oldest first
+     * @param quick the primaries that count towards the next halving
      */
-    public record Timing(int doublings, long uiMillis, Optional<Tenure> tenure) {}
+    public record Timing(
+            int doublings, long uiMillis, Optional<Tenure> tenure, List<ReplicaId> failed, List<ReplicaId> quick) {
+        public Timing(int doublings, long uiMillis, Optional<Tenure> tenure) {
+            this(doublings, uiMillis, tenure, List.of(), List.of());
+        }
+    }
+
+    /** The recent lag of the service, and the ages of the last trials of another primary, in status intervals. */
+    public record Judging(long lagTicks, List<Long> trialAges) {}
+
+    /** What is left of the cool-down after the last checkpoint: here, and at most at any correct replica. */
+    public record CoolDown(long ticks, long mostTicks) {}
+
+    /** That of a replica whose service is quick, and which has tried no primary. */
+    public Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
+        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), chunks);
+    }
 
     /** A replica's tenure as the primary, how many status intervals of it have passed, and whether the epoch had complaints. */
     public record Tenure(ReplicaId holder, long ticks, boolean hadComplaints) {}

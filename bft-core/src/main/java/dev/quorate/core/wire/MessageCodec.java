@@ -341,7 +341,12 @@ final class MessageCodec {
     }
 
     private static Complaint complaint(int sender, Wire.Complaint wire) {
-        return new Complaint(new ClientId(sender), number(wire.getLateMillis()), number(wire.getBytes()));
+        return new Complaint(
+                new ClientId(sender),
+                number(wire.getLateMillis()),
+                number(wire.getBytes()),
+                number(wire.getCallMillis()),
+                number(wire.getEarlierMillis()));
     }
 
     private static CrossCheck crossCheck(int sender, Wire.CrossCheck wire) {

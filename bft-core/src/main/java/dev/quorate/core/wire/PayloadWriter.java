@@ -329,6 +329,8 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
         return Wire.Complaint.newBuilder()
                 .setLateMillis(complaint.lateMillis())
                 .setBytes(complaint.bytes())
+                .setCallMillis(complaint.callMillis())
+                .setEarlierMillis(complaint.earlierMillis())
                 .build();
     }
 

@@ -67,7 +67,7 @@ final class Shapes {
     static final WireShape SIGNED_VIEW_CHANGE = new WireShape(UINT32, BYTES, BYTES);
     static final WireShape PROPOSAL = new WireShape(BYTES, BYTES);
 
-    private static final WireShape COMPLAINT = new WireShape(UINT64, UINT64);
+    private static final WireShape COMPLAINT = new WireShape(UINT64, UINT64, UINT64, UINT64);
     private static final WireShape CROSS_CHECK =
             new WireShape(PACKED_UINT32, UINT64, PACKED_UINT32, UINT64, PACKED_UINT32, PACKED_UINT32);
     private static final WireShape ONE_NUMBER = new WireShape(UINT64);

@@ -98,6 +98,10 @@ final class ClientSteps {
         return new ClientSteps(4, false, new ClientParts()).opened();
     }
 
+    static ClientSteps thatCompares() {
+        return new ClientSteps(4, false, new ClientParts(), 64, 4).opened();
+    }
+
     /** Four replicas, and a session that may have 64 requests outstanding. */
     static ClientSteps withManyOutstanding() {
         return new ClientSteps(4, false, new ClientParts(), 64, 1).opened();

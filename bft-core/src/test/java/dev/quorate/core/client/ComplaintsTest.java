@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a client complains. Its retry is 100 ms, so a small call may take 50 ms, and the grace is 200 ms. */
 class ComplaintsTest {
-    private final ClientSteps client = ClientSteps.withManyOutstanding();
+    private ClientSteps client = ClientSteps.withManyOutstanding();
     private final List<Complaint> complaints = new ArrayList<>();
     private final List<Request> probes = new ArrayList<>();
 
@@ -179,5 +179,37 @@ class ComplaintsTest {
         pass(5_001);
 
         client.invokes(99, "b").whatever().waits(100).sendsToAll(22, "b");
+    }
+
+    @Test
+    void callsThatTheLinksExplainAreNotCompared() {
+        client = ClientSteps.thatCompares();
+        calls(200, 4);
+        call(1, "a", 45);
+        calls(200, 4);
+
+        assertThat(complaints).isEmpty();
+    }
+
+    @Test
+    void aSessionComparesEachPrimaryWithTheLastOne() {
+        client = ClientSteps.thatCompares();
+        calls(39, 10);
+        assertThat(complaints).isEmpty();
+        calls(20, 10);
+        assertThat(complaints)
+                .isNotEmpty()
+                .allMatch(one -> one.lateMillis() == 6 && one.callMillis() == 10 && one.earlierMillis() == 0);
+
+        view = 1;
+        calls(20, 10);
+        complaints.clear();
+        calls(50, 20);
+        assertThat(complaints).isEmpty();
+
+        calls(20, 45);
+        assertThat(complaints.get(complaints.size() - 1))
+                .extracting(Complaint::lateMillis, Complaint::callMillis, Complaint::earlierMillis)
+                .containsExactly(25L, 45L, 10L);
     }
 }

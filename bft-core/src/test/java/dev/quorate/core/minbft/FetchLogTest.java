@@ -144,17 +144,17 @@ final class FetchLogTest extends Solo {
     }
 
     @Test
-    void v8TheBeginningOfAViewPrecedesItsMessagesOnce() {
+    void v8TheBeginningOfAViewFollowsItsFirstVote() {
         start(2, 3);
         on(viewChange(1, 1), newView(1, 0, 0, 1), begun(beginning(1, 0), 0, 1), prepare(1, 1, batch(1)));
 
         assertThat(isAskedFor(1, 1).sent(Message.class))
                 .extracting(Message::type)
                 .containsExactly(
-                        MessageType.MIN_BEGIN,
                         MessageType.MIN_VIEW_CHANGE,
                         MessageType.MIN_NEW_VIEW,
-                        MessageType.MIN_PREPARE);
+                        MessageType.MIN_PREPARE,
+                        MessageType.MIN_BEGIN);
     }
 
     @Test
@@ -167,6 +167,17 @@ final class FetchLogTest extends Solo {
         assertThat(isAskedFor(0, 1).effects()).singleElement().isInstanceOf(Effect.Report.class);
         ticks(1);
         assertThat(isAskedFor(0, 1).recipients()).hasSize(8);
+    }
+
+    @Test
+    void aPeerWhoseAnswerWasCutShortIsRemindedTwice() {
+        start(2, 3);
+        IntStream.range(0, 600).forEach(i -> on(prepare(0, 0, Batches.nullBatch())));
+        isAskedFor(0, 1);
+
+        assertThat(ticks(5).of(Effect.Send.class))
+                .hasSize(2)
+                .allMatch(send -> send.to().equals(id(1)) && send.message().message() instanceof MinStatus);
     }
 
     @Test

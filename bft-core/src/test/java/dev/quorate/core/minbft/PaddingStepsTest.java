@@ -3,11 +3,19 @@ package dev.quorate.core.minbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.View;
+import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinNewView;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.Forwarded;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replica 0 pads its stream, and shows that to replica 1 alone, which is the next primary. */
 final class PaddingStepsTest extends Solo {
@@ -47,5 +55,51 @@ final class PaddingStepsTest extends Solo {
 
         assertThat(named(ticks(4))).isEmpty();
         assertThat(named(ticks(1))).containsExactly(id(0), id(1));
+    }
+
+    @Test
+    void theViewChangeOfALongStreamIsPassedOnUntilTheViewBegins() {
+        start(1, 3);
+        leavesAfterPadding(600);
+        assertThat(ticks(1).sent(MinViewChange.class)).containsExactly(new MinViewChange(id(0), new View(1)));
+
+        on(viewChange(2, 1), begun(beginning(1, 0), 0, 2));
+        assertThat(ticks(1).sent(MinViewChange.class)).isEmpty();
+    }
+
+    @Test
+    void aViewChangeBehindAGapCountsAsAWish() {
+        start(2, 3);
+        prepare(0, 0, Batches.nullBatch());
+        assertThat(on(viewChange(1, 1)).sent(MinViewChange.class)).isEmpty();
+
+        assertThat(on(Forwarded.of(viewChange(0, 1))).sent(MinViewChange.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "600, 1"})
+    void aBatchThatALongStreamMayHaveCommittedIsProposedAgain(int padding, int proposals) {
+        start(1, 3);
+        on(prepare(0, 1, batch(1)));
+        leavesAfterPadding(padding);
+        on(viewChange(2, 1));
+
+        Step step = on(seal(new MinAccept(
+                id(2), new View(1), last(MinAccept.class).message().beginning())));
+
+        assertThat(step.notices(Notice.ViewEntered.class)).hasSize(1);
+        assertThat(step.sent(MinPrepare.class)).hasSize(proposals);
+    }
+
+    @Test
+    void anOldBeginIsStoredOnlyWhileAVoteWaitsForIt() {
+        start(2, 3);
+        wish(4, 0, 1);
+        assertThat(stored(on(begun(beginning(1, 0), 0, 1)))).isEmpty();
+        on(viewChange(1, 1), newView(1, 0, 0, 1), prepare(1, 1, batch(1)));
+
+        assertThat(stored(on(begun(beginning(1, 0), 0, 1))))
+                .as("the BEGIN and the vote")
+                .hasSize(2);
     }
 }

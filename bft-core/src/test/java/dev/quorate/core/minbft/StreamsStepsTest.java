@@ -183,11 +183,11 @@ final class StreamsStepsTest extends StreamParts {
         start();
         parts.synchronizer.resume(new View(3), false);
         accept(leave(2, 1));
-        assertThat(streams.lowestView()).isEqualTo(new View(3));
+        assertThat(streams.neededViews()).accepts(new View(3)).rejects(View.ZERO, new View(2));
 
         accept(prepare(0, 1));
 
-        assertThat(streams.lowestView()).isEqualTo(View.ZERO);
+        assertThat(streams.neededViews()).accepts(View.ZERO, new View(3)).rejects(new View(2));
     }
 
     // --- starts

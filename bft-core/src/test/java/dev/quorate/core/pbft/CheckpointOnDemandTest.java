@@ -49,6 +49,7 @@ final class CheckpointOnDemandTest {
     /** What the primaries have broadcast as proposals: each position, with an M if the batch is the marker. */
     private final List<String> proposals = new ArrayList<>();
 
+    private Limits limits = LIMITS;
     private TestCluster keys;
     private LoopbackCluster cluster;
     private int[] all;
@@ -59,7 +60,7 @@ final class CheckpointOnDemandTest {
 
     private void begin(Protocol protocol, int level) {
         int n = protocol == Protocol.PBFT ? 4 : 3;
-        keys = TestCluster.of(protocol, n, 2, LIMITS).at(new Versions(level, 0));
+        keys = TestCluster.of(protocol, n, 2, limits).at(new Versions(level, 0));
         cluster = new LoopbackCluster(keys);
         all = IntStream.range(0, n).toArray();
         cluster.listen((from, message) -> {
@@ -197,7 +198,7 @@ final class CheckpointOnDemandTest {
         order.run();
         cluster.tick(ticks);
         IntStream.of(replicas).forEach(replica -> cluster.keepBusy(replica, false));
-        IntStream.range(0, 8).forEach(position -> cluster.finishOne());
+        IntStream.range(0, limits.get(Limit.CHECKPOINT_INTERVAL)).forEach(position -> cluster.finishOne());
     }
 
     private int ticksUntilStable(long checkpoint) {
@@ -205,6 +206,25 @@ final class CheckpointOnDemandTest {
         for (; ticks < 200 && cluster.stable(1).value() < checkpoint; ticks++) {
             cluster.tick(1);
         }
+        return ticks;
+    }
+
+    /** Calls have to fit between two checkpoints. */
+    private void beginWithLongIntervals() {
+        limits = LIMITS.with(Limit.CHECKPOINT_INTERVAL, 32).with(Limit.WINDOW, 64);
+        begin(Protocol.PBFT);
+    }
+
+    private int ticksUntilSecondCheckpoint(boolean clientsCall) {
+        int ticks = 0;
+        for (; ticks < 200 && cluster.stable(1).value() < 64; ticks++) {
+            if (clientsCall && ticks % 4 == 0) {
+                write("c");
+            }
+            cluster.tick(1);
+        }
+        IntStream.of(all)
+                .forEach(replica -> assertThat(cluster.status(replica).view()).isEqualTo(View.ZERO));
         return ticks;
     }
 
@@ -226,13 +246,12 @@ final class CheckpointOnDemandTest {
     /** Two of four services are slow, so the checkpoint is, too. The other two backups could replace the primary. */
     @Test
     void backupsWhoseServicesAreQuickAllowForTheRest() {
-        begin(Protocol.PBFT);
+        beginWithLongIntervals();
         holdUp(15, () -> writeAndAskForCheckpoint("a"), 0, 3);
 
         writeAndAskForCheckpoint("b");
 
-        assertThat(ticksUntilStable(16)).isBetween(28, 32);
-        assertExecutedInView(0, "a", "b");
+        assertThat(ticksUntilSecondCheckpoint(true)).isBetween(28, 32);
     }
 
     @Test
@@ -246,11 +265,18 @@ final class CheckpointOnDemandTest {
         assertThat(ticksUntilStable(16)).isOne();
     }
 
-    /** Clients and replicas that stop wait for 100 ticks: for the last snapshot, the rest, and their own snapshot. */
     @ParameterizedTest
-    @CsvSource({"10, 20, false", "20, 40, false", "30, 20, false", "45, 0, false", "20, 40, true", "45, 0, true"})
-    void theRestAfterASlowSnapshotLeavesTimeForTheNextOne(int snapshotTicks, int restTicks, boolean stops) {
-        begin(Protocol.PBFT);
+    @CsvSource({
+        "10, 20, false, true",
+        "20, 40, false, true",
+        "45, 90, false, true",
+        "45, 5, false, false",
+        "20, 40, true, true",
+        "45, 5, true, false"
+    })
+    void afterASlowSnapshotCallsHaveTheServiceForTwiceAsLong(
+            int snapshotTicks, int restTicks, boolean stops, boolean clientsCall) {
+        beginWithLongIntervals();
         holdUp(snapshotTicks, () -> writeAndAskForCheckpoint("a"), all);
 
         if (stops) {
@@ -260,8 +286,7 @@ final class CheckpointOnDemandTest {
             writeAndAskForCheckpoint("b");
         }
 
-        assertThat(ticksUntilStable(16)).isCloseTo(restTicks, within(2));
-        assertExecutedInView(0, "a", "b");
+        assertThat(ticksUntilSecondCheckpoint(clientsCall)).isCloseTo(restTicks, within(2));
     }
 
     @ParameterizedTest

@@ -89,6 +89,8 @@ final class WireGenerators {
                 Combinators.combine(
                                 clients(),
                                 Arbitraries.longs().between(0, 1L << 40),
+                                Arbitraries.longs().between(0, 1L << 40),
+                                Arbitraries.longs().between(0, 1L << 40),
                                 Arbitraries.longs().between(0, 1L << 40))
                         .as(Complaint::new);
             case CROSS_CHECK ->

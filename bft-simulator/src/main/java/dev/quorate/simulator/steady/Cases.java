@@ -1,6 +1,7 @@
 package dev.quorate.simulator.steady;
 
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.byzantine.Slowdowns;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -20,6 +22,8 @@ final class Cases {
     /** A faulty primary has a tenure of three seconds, which leaves most of the run. */
     private static final Workload LAN = Workload.of(2, 16);
 
+    /** Long enough for a faulty primary's tenure to cost little. */
+    private static final Workload LAN_AT_LENGTH = Workload.of(2, 36);
     /** For faults that no view change ends. */
     private static final Workload LAN_BRIEFLY = Workload.of(1, 2);
 
@@ -40,6 +44,10 @@ final class Cases {
 
     private static final Case.Trial SLOW_SNAPSHOTS =
             new Case.Trial(Workload.of(5, 30), testbed -> testbed.holdUpServicesAtCheckpoints(2 * Testbed.SECOND));
+
+    /** As the manual advises for slow snapshots. A healthy cluster then takes none during the run. */
+    private static final UnaryOperator<Limits> RARE_CHECKPOINTS =
+            limits -> limits.with(Limit.WINDOW, 4096).with(Limit.CHECKPOINT_INTERVAL, 1024);
 
     private static final Goal MOST = Goal.keeps(60);
 
@@ -64,6 +72,11 @@ final class Cases {
                 new Case("healthy-16KiB-wan", BULK, Goal.NO_VIEW_CHANGE, Case.NONE),
                 new Case("healthy-slow-usigs", SLOW_USIGS, Goal.NO_VIEW_CHANGE, Case.NONE),
                 new Case("healthy-2s-calls", METRO, Goal.NO_VIEW_CHANGE, client(FaultyClient::makeSlowCalls)),
+                new Case(
+                        "healthy-20-or-80ms-calls",
+                        Workload.of(1, 48),
+                        Goal.NO_VIEW_CHANGE,
+                        testbed -> testbed.alternateServiceTime(20, 80)),
                 new Case("healthy-2s-snapshots", SLOW_SNAPSHOTS, SLOW_SNAPSHOTS, Goal.NO_VIEW_CHANGE));
     }
 
@@ -84,10 +97,20 @@ final class Cases {
                         MOST,
                         testbed -> testbed.links()
                                 .cut((from, to) -> is(from, 0) && (is(to, 1) || to instanceof Peer.OfClient))),
-                new Case("primary-just-in-time", LAN, Goal.NO_FAILURE, justInTime),
+                new Case("primary-just-in-time", LAN_AT_LENGTH, Goal.keeps(85), justInTime),
+                new Case(
+                        "primary-just-in-time-and-client",
+                        LAN_AT_LENGTH,
+                        MOST,
+                        justInTime.andThen(complainsOfAllBut(replica -> replica == 0))),
+                new Case("primary-just-in-time-after-trials", LAN_AT_LENGTH, Goal.keeps(85), testbed -> {
+                    int f = testbed.config().f();
+                    testbed.corrupt(f, new Slowdowns.DelayRequests(Limit.CLIENT_RETRY, JUST_IN_TIME));
+                    testbed.faultyClient().askForTrials();
+                }),
                 new Case(
                         "primary-just-in-time-retry-50ms",
-                        new Case.Trial(LAN.withRetry(50), justInTime),
+                        new Case.Trial(LAN.withLimits(limits -> limits.with(Limit.CLIENT_RETRY, 50)), justInTime),
                         lan,
                         Goal.NO_FAILURE));
     }
@@ -111,6 +134,11 @@ final class Cases {
                         METRO,
                         MOST,
                         testbed -> testbed.corrupt(1, testbed.behaviour(ByzantineKind.REJOINS))),
+                withRareSnapshots(
+                        "backup-rejoins-8s-snapshots",
+                        8,
+                        60,
+                        testbed -> testbed.corrupt(1, testbed.behaviour(ByzantineKind.REJOINS))),
                 new Case("backup-rejoins-to-lead", METRO, MOST, deafAnd(ByzantineKind.REJOINS_TO_LEAD)));
     }
 
@@ -124,6 +152,10 @@ final class Cases {
                 new Case("client-repeats", WAN, MOST, client(FaultyClient::repeatOneRequest)),
                 new Case("client-complains", METRO, MOST, complainsOfAllBut(replica -> false)),
                 new Case("client-1MiB-wan", Workload.of(50, 6), MOST, client(FaultyClient::sendLargeRequests)),
+                withRareSnapshots("client-1MiB-2s-snapshots", 2, 12, client(FaultyClient::sendLargeRequests)),
+                withRareSnapshots("client-checkpoints-8s-snapshots", 8, 72, client(FaultyClient::askForCheckpoints)),
+                withRareSnapshots("client-complains-8s-snapshots", 8, 72, complainsOfAllBut(replica -> false)),
+                new Case("client-floods-backups", Workload.of(2, 4), MOST, client(FaultyClient::floodBackups)),
                 new Case("client-checkpoints", CAMPUS, MOST, client(FaultyClient::askForCheckpoints)),
                 withSlowSnapshots("client-checkpoints-2s-snapshots", client(FaultyClient::askForCheckpoints)),
                 new Case("client-checkpoints-slow-usigs", SLOW_USIGS, MOST, client(FaultyClient::askForCheckpoints)));
@@ -199,6 +231,13 @@ final class Cases {
                 new Case.Trial(SLOW_SNAPSHOTS.workload(), SLOW_SNAPSHOTS.fault().andThen(fault)),
                 SLOW_SNAPSHOTS,
                 MOST);
+    }
+
+    private static Case withRareSnapshots(String name, int snapshotSeconds, int seconds, Consumer<Testbed> fault) {
+        Case.Trial healthy = new Case.Trial(
+                Workload.of(50, seconds).withLimits(RARE_CHECKPOINTS),
+                testbed -> testbed.holdUpServicesAtCheckpoints(snapshotSeconds * Testbed.SECOND));
+        return new Case(name, new Case.Trial(healthy.workload(), healthy.fault().andThen(fault)), healthy, MOST);
     }
 
     private static Consumer<Testbed> delays(Limit limit, double share) {

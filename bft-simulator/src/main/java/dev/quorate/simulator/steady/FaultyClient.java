@@ -88,6 +88,16 @@ final class FaultyClient implements SimNetwork.Node {
         testbed.every(PERIOD_NANOS, () -> ask(request(session, ++number), replica -> !isPrimary(replica)));
     }
 
+    /** Sends each backup 60 % of what it can read: requests that can never be ordered. */
+    void floodBackups() {
+        testbed.every(Testbed.MILLI / 12, () -> ask(request(++session, 2), replica -> !isPrimary(replica)));
+    }
+
+    /** Uses up the trials of other primaries. */
+    void askForTrials() {
+        testbed.every(5 * PERIOD_NANOS, () -> ask(new Complaint(id, 200, 0, 200, 0), replica -> true));
+    }
+
     void openSessions() {
         testbed.every(PERIOD_NANOS, () -> ask(request(++session, 1), replica -> true));
     }

@@ -4,7 +4,6 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.smr.Notice;
@@ -89,14 +88,14 @@ final class Testbed {
     }
 
     private static Members members(Setting setting, Workload workload) {
-        Limits limits = setting.limits();
+
         return Members.create(
                 new Seed(setting.seed()),
                 setting.protocol(),
                 SimulatedSignatures.NAME,
                 setting.replicas(),
                 workload.clients() + 1,
-                limits.with(Limit.CLIENT_RETRY, workload.retryMillis().orElse(limits.get(Limit.CLIENT_RETRY))),
+                workload.limits().apply(setting.limits()),
                 workload.calls() == Workload.Calls.FAST_READS || workload.calls() == Workload.Calls.ORDERED_READS);
     }
 
@@ -213,6 +212,17 @@ final class Testbed {
                     && batch.sequenceNumber().value() % interval == 0) {
                 replica.hangService();
                 after(nanos, replica::resumeService);
+            }
+        });
+    }
+
+    /** A batch takes the service one of these times, in turns of twelve seconds. */
+    void alternateServiceTime(int millis, int otherMillis) {
+        onNotice((replica, notice) -> {
+            if (notice instanceof Notice.BatchScheduled batch
+                    && !batch.requests().isEmpty()) {
+                replica.hangService();
+                after((world.now() / (12 * SECOND) % 2 == 0 ? millis : otherMillis) * MILLI, replica::resumeService);
             }
         });
     }

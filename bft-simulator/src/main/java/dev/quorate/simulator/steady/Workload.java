@@ -1,6 +1,7 @@
 package dev.quorate.simulator.steady;
 
-import java.util.OptionalInt;
+import dev.quorate.core.Limits;
+import java.util.function.UnaryOperator;
 
 /**
  * A cluster's surroundings, and what its correct clients do. They call in a closed loop.
@@ -10,7 +11,7 @@ import java.util.OptionalInt;
  * @param pipeline how many calls client 0 keeps under way; the others keep one
  * @param slowMachines whether a replica takes in only 5 MB a second, like a JVM that has just started
  * @param uiMillis how long a USIG takes for a UI
- * @param retryMillis replaces the setting's {@code clientRetryMillis}
+ * @param limits changes the setting's limits
  */
 record Workload(
         int linkMillis,
@@ -22,7 +23,7 @@ record Workload(
         int resultBytes,
         boolean slowMachines,
         int uiMillis,
-        OptionalInt retryMillis) {
+        UnaryOperator<Limits> limits) {
 
     /** What the clients ask for. */
     enum Calls {
@@ -36,7 +37,7 @@ record Workload(
 
     /** Two clients with one small write each. */
     static Workload of(int linkMillis, int seconds) {
-        return new Workload(linkMillis, seconds, 2, 1, Calls.WRITES, 16, 8, false, 0, OptionalInt.empty());
+        return new Workload(linkMillis, seconds, 2, 1, Calls.WRITES, 16, 8, false, 0, UnaryOperator.identity());
     }
 
     Workload withClients(int number, int firstPipeline) {
@@ -50,29 +51,20 @@ record Workload(
                 resultBytes,
                 slowMachines,
                 uiMillis,
-                retryMillis);
+                limits);
     }
 
     Workload withCalls(Calls kind, int request, int result) {
         return new Workload(
-                linkMillis, seconds, clients, pipeline, kind, request, result, slowMachines, uiMillis, retryMillis);
+                linkMillis, seconds, clients, pipeline, kind, request, result, slowMachines, uiMillis, limits);
     }
 
     Workload withMachines(boolean slow, int millisForUi) {
         return new Workload(
-                linkMillis,
-                seconds,
-                clients,
-                pipeline,
-                calls,
-                requestBytes,
-                resultBytes,
-                slow,
-                millisForUi,
-                retryMillis);
+                linkMillis, seconds, clients, pipeline, calls, requestBytes, resultBytes, slow, millisForUi, limits);
     }
 
-    Workload withRetry(int millis) {
+    Workload withLimits(UnaryOperator<Limits> change) {
         return new Workload(
                 linkMillis,
                 seconds,
@@ -83,6 +75,6 @@ record Workload(
                 resultBytes,
                 slowMachines,
                 uiMillis,
-                OptionalInt.of(millis));
+                change);
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.smr.BackOff;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
@@ -38,6 +39,9 @@ public final class Rejoins {
     private static final int WINDOWS = 4;
     /** A replica that has rejoined before waits until the epoch is so many idle status intervals old. */
     private static final int IDLE_INTERVALS_TO_REPEAT = 5;
+
+    /** It also waits for so many cool-downs: a renewal can cost a second snapshot, which has its own. */
+    private static final int COOL_DOWNS_TO_REPEAT = 3;
 
     private static final class Pending {
         private final Verified<Rejoin> rejoin;
@@ -75,7 +79,10 @@ public final class Rejoins {
     private boolean askedForUsig;
     private boolean sentOwn;
     private boolean saidThatTooMany;
+    /** For how long this replica would not order a repeated REJOIN, and for how long a correct primary might not. */
     private long ticksToRepeat;
+
+    private long mostTicksToRepeat;
 
     /** @param weakQuorum {@code f+1} */
     public Rejoins(ReplicaId self, ClusterConfig config, int weakQuorum, EpochEnd end, Window window, Effects effects) {
@@ -87,6 +94,7 @@ public final class Rejoins {
         this.ticksToRepeat = (long) IDLE_INTERVALS_TO_REPEAT
                 * config.limits().get(Limit.IDLE_STATUS_INTERVAL)
                 / config.limits().get(Limit.STATUS_INTERVAL);
+        this.mostTicksToRepeat = ticksToRepeat;
         this.effects = effects;
         this.distance = config.versions().has(Versions.Feature.CHECKPOINTS_ON_DEMAND) ? 0 : WINDOWS * window.length();
     }
@@ -148,6 +156,12 @@ public final class Rejoins {
 
     // --- everybody
 
+    /** The last epoch has ended with this cool-down. */
+    public void inherit(Carryover.CoolDown coolDown) {
+        ticksToRepeat += COOL_DOWNS_TO_REPEAT * coolDown.ticks();
+        mostTicksToRepeat += COOL_DOWNS_TO_REPEAT * coolDown.mostTicks();
+    }
+
     /** Only its own sender can replace a REJOIN: one that is passed on may be the replay of an older one. */
     public void onRejoin(Verified<Rejoin> received) {
         Pending known = pending.get(received.message().replica());
@@ -166,21 +180,27 @@ public final class Rejoins {
             return Optional.empty(); // The usual case, on a hot path.
         }
         return pending.values().stream()
-                .filter(this::isOpen)
+                .filter(waiting -> isOpen(waiting, ticksToRepeat))
                 .map(waiting -> waiting.rejoin)
                 .findFirst();
     }
 
+    /** Whether every correct primary would order it. */
     private boolean isOpen(Pending waiting) {
+        return isOpen(waiting, mostTicksToRepeat);
+    }
+
+    private boolean isOpen(Pending waiting, long ticksLeft) {
         ReplicaId replica = waiting.rejoin.message().replica();
-        boolean isEarly = ticksToRepeat > 0
-                && executed.containsKey(config.replica(replica).number());
+        boolean isEarly =
+                ticksLeft > 0 && executed.containsKey(config.replica(replica).number());
         return !isEarly && !end.isSettledFor(replica) && !refused.contains(replica);
     }
 
     /** A status interval has passed: what the primary could order waits longer. */
     public void tick() {
         ticksToRepeat = Math.max(0, ticksToRepeat - 1);
+        mostTicksToRepeat = Math.max(0, mostTicksToRepeat - 1);
         pending.values().stream().filter(this::isOpen).forEach(waiting -> waiting.ticks++);
     }
 

@@ -1,82 +1,75 @@
 package dev.quorate.core.smr.replica;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.request.RecentCalls;
 import dev.quorate.core.wire.Batches;
+import java.util.List;
 
 /**
- * Decides when the primary heads for the next checkpoint without waiting for load, and with what. From level 3 on it proposes one
- * {@linkplain Batch#MARKER marker}. Below, it fills each position, with a null batch if no request waits.
+ * Decides when the primary heads for the next checkpoint without waiting for load. It <i>pads</i> the way: from level 3 on with one
+ * {@linkplain Batch#MARKER marker}, and below with null batches. Whatever a single member can cause waits for the {@link CoolDown}.
  *
- * <p>{@link Reason} lists why, and how often.
- *
- * <p>Budget: a checkpoint costs a snapshot, so the primary rests before it begins a fill that others ask for. It waits until the last
- * fill's checkpoint is stable: otherwise states that are slow to write would queue up, and requests behind them. If a snapshot has held
- * up the service, requests then have it for twice as long. And all clients together get at most {@value #POSITIONS_PER_TICK}
- * null batches for each status interval of rest, or one marker for {@value #TICKS_PER_MARKER} intervals.
- *
- * <p>Backups have to allow for the rest, but cannot know the lag of the primary's service. So the time that a checkpoint took to become
- * stable, which all replicas see, bounds the rest after it.
+ * <pre>
+ * reason                      comes from   waits for the cool-down       and for
+ * a proof or a backup         CLIENT       while clients call            a rest
+ * a replica stops             STOP         while clients call            an idle status interval
+ * the map has shrunk          SHRUNK_MAP   always
+ * the third view              VIEWS        always
+ * MinBFT after a renewal      RENEWAL      always
+ * a section has no bytes left holdsBack    while small clients call
+ * a repeated REJOIN           target       three times, see Rejoins      five idle status intervals
+ * a change, a first REJOIN    target       never
+ * </pre>
  */
 final class CheckpointPolicy {
-    /** Every reason for a checkpoint on demand. */
+    /** Why a checkpoint is {@linkplain #request requested}. */
     enum Reason {
-        /** A client wants a proof or a backup. It waits for the rest and the cool-down. */
         CLIENT,
-        /** A replica {@linkplain OrderlyStop stops}. It waits for the cool-down, and is heard once in an idle status interval. */
+        /** See {@link OrderlyStop}. */
         STOP,
-        /** The service has deleted much from its map. That waits for the cool-down. */
+        /** Only a stable checkpoint frees what the service has deleted. */
         SHRUNK_MAP,
-        /** Views keep changing, and each adds to memory and store. */
+        /** Each view adds to memory and store, until a later checkpoint is stable. */
         VIEWS,
-        /** MinBFT has to move its starts before a faulty replica renews the epoch again. */
+        /** A faulty replica can end each epoch at its first checkpoint. MinBFT needs an earlier one to move the starts. */
         RENEWAL
     }
 
     /** The rest lasts one status interval for this many positions between two checkpoints. */
     private static final int POSITIONS_PER_TICK = 22;
-
     /** The longest rest after a marker, whose cost hardly grows with the distance between checkpoints. */
     private static final int TICKS_PER_MARKER = 3;
 
-    /** A fill begins when so many views were entered with the same stable checkpoint. */
     private static final int MOST_VIEWS = 3;
-
-    /** A client may wait for one checkpoint, the rest, and its own checkpoint. These may take so much of its timeout. */
-    private static final double SHARE_OF_TIMEOUT = 0.8;
 
     private final Batch filler;
     private final Window window;
+    private final EpochEnd epochEnd;
     private final Execution execution;
+    private final CoolDown coolDown;
+    private final RecentCalls calls;
     private final long restTicks;
-    private final long longestWaitTicks;
+    private final long idleTicks;
+    private final boolean isRenewedMinBft;
 
-    /** The checkpoint up to which this replica fills if it is the primary. */
+    /** The checkpoint up to which this replica pads if it is the primary. */
     private SequenceNumber upTo = SequenceNumber.ZERO;
 
     private long ticksToRest;
-    private final long idleTicks;
     private long ticksToNextStop;
-    private final EpochEnd epochEnd;
+    /** For how many more ticks a bulk client may be late because a correct primary has held it back. */
+    private long ticksToExcuse;
     /** Whether the primary has padded towards the epoch's end in this status interval. */
     private boolean hasPadded;
-
-    /** The stable checkpoint at the last tick, and for how many more ticks the service belongs to requests after its snapshot. */
-    private SequenceNumber stable = SequenceNumber.ZERO;
-
-    private long ticksToCatchUp;
-
-    /** For how many more ticks it may belong to them at any primary. */
-    private long mostTicksToCatchUp;
-
-    /** For how many ticks the service has had a later checkpoint than the stable one. */
-    private long unstableTicks;
 
     /** The checkpoint that clients waited for at the last tick, and for how many ticks they have. */
     private SequenceNumber awaited = SequenceNumber.ZERO;
@@ -88,63 +81,59 @@ final class CheckpointPolicy {
 
     private long views;
 
-    CheckpointPolicy(ClusterConfig config, Window window, EpochEnd epochEnd, Execution execution) {
-        this.epochEnd = epochEnd;
-        this.idleTicks = Retransmission.idleTicks(config.limits());
+    CheckpointPolicy(ClusterConfig config, Window window, EpochEnd epochEnd, Execution execution, CoolDown coolDown) {
         this.window = window;
+        this.epochEnd = epochEnd;
         this.execution = execution;
+        this.coolDown = coolDown;
+        this.calls = new RecentCalls(config.limits());
         this.filler =
                 config.versions().has(Versions.Feature.CHECKPOINTS_ON_DEMAND) ? Batch.MARKER : Batches.nullBatch();
         long ticks = 1L + (config.limits().get(Limit.CHECKPOINT_INTERVAL) - 1) / POSITIONS_PER_TICK;
         this.restTicks = filler.isMarker() ? Math.min(ticks, TICKS_PER_MARKER) : ticks;
-        this.longestWaitTicks = (long) (SHARE_OF_TIMEOUT
-                * config.limits().get(Limit.CLIENT_TIMEOUT)
-                / config.limits().get(Limit.STATUS_INTERVAL));
-        if (filler.isMarker() && config.usig().isPresent() && config.epoch().renewals() > 0) {
-            request(Reason.RENEWAL, window.low().next());
-        }
+        this.idleTicks = Retransmission.idleTicks(config.limits());
+        this.isRenewedMinBft =
+                filler.isMarker() && config.usig().isPresent() && config.epoch().renewals() > 0;
     }
 
-    /** What the primary proposes to get nearer to the next checkpoint, for whichever reason. */
-    Batch filler() {
-        return filler;
-    }
+    // --- the reasons
 
     /** Asks for the checkpoint that covers {@code at}. A request that has to wait is dropped: its cause repeats it. */
     void request(Reason reason, SequenceNumber at) {
-        boolean mustWait =
-                switch (reason) {
-                    case CLIENT -> ticksToRest > 0 || ticksToCatchUp > 0;
-                    case STOP -> ticksToNextStop > 0 || isBusy();
-                    case SHRUNK_MAP -> isBusy();
-                    case VIEWS, RENEWAL -> false;
-                };
-        if (mustWait) {
-            return;
-        }
-        if (reason == Reason.STOP) {
-            ticksToNextStop = idleTicks;
-        }
-        if (at.isAfter(upTo)) {
+        if (at.isAfter(upTo) && !upTo.isAfter(window.low()) && !mustWait(reason)) {
             upTo = window.checkpointAtOrAbove(at);
-            ticksToRest = reason == Reason.RENEWAL ? 0 : restTicks;
+            ticksToRest = restTicks;
+            ticksToNextStop = reason == Reason.STOP ? idleTicks : ticksToNextStop;
         }
     }
 
-    /** A view was entered. */
-    void onEntered() {
-        views = window.low().equals(stableAtEntry) ? views + 1 : 1;
-        stableAtEntry = window.low();
-        if (views >= MOST_VIEWS) {
-            request(Reason.VIEWS, stableAtEntry.next());
-        }
+    private boolean mustWait(Reason reason) {
+        return switch (reason) {
+            case CLIENT -> ticksToRest > 0 || (coolDown.isRunning() && calls.hasCallers());
+            case STOP -> ticksToNextStop > 0 || (coolDown.isRunning() && calls.hasCallers());
+            case SHRUNK_MAP, VIEWS, RENEWAL -> coolDown.isRunning();
+        };
     }
 
-    /** After every event: begins the fill that clients wait for, unless it is time to rest. */
-    void beginIfWanted() {
+    /** After every event: repeats the requests that follow from this replica's own state. */
+    void requestWhatIsDue() {
+        SequenceNumber stable = window.low();
         if (isAhead(wanted())) {
             request(Reason.CLIENT, wanted());
         }
+        if (views >= MOST_VIEWS && stable.equals(stableAtEntry)) {
+            request(Reason.VIEWS, stable.next());
+        }
+        if (isRenewedMinBft && stable.equals(epochEnd.begin().sequenceNumber())) {
+            request(Reason.RENEWAL, stable.next());
+        }
+    }
+
+    // --- the primary
+
+    /** What the primary pads with. */
+    Batch filler() {
+        return filler;
     }
 
     /** The checkpoint that the primary heads for. It approaches a distant end of the epoch only once in a status interval. */
@@ -158,37 +147,48 @@ final class CheckpointPolicy {
         hasPadded |= epochEnd.needsMoreThan(proposed);
     }
 
-    /** Whether the last fill's checkpoint is not stable yet, or the service has yet to catch up after a snapshot. */
-    private boolean isBusy() {
-        return upTo.isAfter(stable) || ticksToCatchUp > 0;
+    /** Whether a client has to leave the second half of a section's bytes to the others for now. */
+    boolean holdsBack(ClientId client, SequenceNumber at) {
+        return (coolDown.isRunning() || coolDown.isComing(at)) && calls.hasSmallCallers() && calls.isBulk(client);
     }
 
-    /** A status interval has passed, and the service has recently taken {@code lagTicks} for a batch. */
-    void onTick(long lagTicks) {
-        hasPadded = false;
-        ticksToNextStop = Math.max(0, ticksToNextStop - 1);
-        if (window.low().equals(stable)) {
-            mostTicksToCatchUp = Math.max(0, mostTicksToCatchUp - 1);
-            ticksToCatchUp = Math.max(0, ticksToCatchUp - 1);
-        } else {
-            mostTicksToCatchUp = Math.max(0, Math.min(2 * unstableTicks, longestWaitTicks - 2 * unstableTicks));
-            ticksToCatchUp = Math.min(2 * lagTicks, mostTicksToCatchUp);
-            unstableTicks = 0;
-        }
-        stable = window.low();
-        boolean isLastStable =
-                !window.checkpointBelow(execution.scheduled().next()).isAfter(stable);
-        unstableTicks += isLastStable ? 0 : 1;
-        ticksToRest = upTo.isAfter(stable) ? restTicks : Math.max(0, ticksToRest - 1);
-        // A backup cannot tell which checkpoints the primary rests after, so it allows for that after each.
-        boolean isLastOver = isLastStable && mostTicksToCatchUp == 0;
-        awaitedTicks = isLastOver && wanted().equals(awaited) ? awaitedTicks + 1 : 0;
-        awaited = wanted();
+    // --- backups
+
+    /** Whether a correct primary may have held this client back. */
+    boolean excuses(ClientId client) {
+        return ticksToExcuse > 0 && calls.isBulk(client);
     }
 
     /** The checkpoint that clients have waited for longer than a primary may rest; 0 if there is none. */
     SequenceNumber overdue() {
         return isAhead(awaited) && awaitedTicks > restTicks ? awaited : SequenceNumber.ZERO;
+    }
+
+    // --- all replicas
+
+    void onScheduled(List<Request> requests) {
+        calls.onScheduled(execution.scheduled(), requests);
+    }
+
+    void onEntered() {
+        views = window.low().equals(stableAtEntry) ? views + 1 : 1;
+        stableAtEntry = window.low();
+    }
+
+    /** A status interval has passed. */
+    void onTick() {
+        hasPadded = false;
+        ticksToNextStop = Math.max(0, ticksToNextStop - 1);
+        ticksToRest = upTo.isAfter(window.low()) ? restTicks : Math.max(0, ticksToRest - 1);
+        // The call that was held back may also have to wait for the next snapshot.
+        ticksToExcuse = Math.max(ticksToExcuse - 1, 2 * coolDown.mostTicks());
+        if (execution.executed().equals(execution.scheduled()) && !execution.waitsForStable()) {
+            calls.onIdleTick();
+        }
+        // A backup cannot tell which checkpoints the primary rests after, so it allows for that after each.
+        boolean isOver = !coolDown.isComing(execution.scheduled().next()) && coolDown.mostTicks() == 0;
+        awaitedTicks = isOver && wanted().equals(awaited) ? awaitedTicks + 1 : 0;
+        awaited = wanted();
     }
 
     private SequenceNumber wanted() {

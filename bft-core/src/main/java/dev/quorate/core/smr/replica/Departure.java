@@ -15,6 +15,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -135,16 +136,23 @@ public final class Departure {
                 next.limits().get(Limit.VIEW_TIMEOUT) == config.limits().get(Limit.VIEW_TIMEOUT);
         boolean isRenewal = next.epoch().number() == config.epoch().number();
         return new Carryover(
-                new Carryover.Timing(
-                        keepsTimeout ? timing.doublings() : 0,
-                        next.usig().isPresent() ? timing.uiMillis() : 0,
-                        timing.tenure().filter(running -> isRenewal)),
+                isRenewal
+                        ? timing
+                        : new Carryover.Timing(
+                                keepsTimeout ? timing.doublings() : 0,
+                                next.usig().isPresent() ? timing.uiMillis() : 0,
+                                Optional.empty()),
+                parts.judge.carryover(),
+                parts.coolDown.carryover(parts.judge.lagTicks()),
                 parts.stateTransfer.fetched());
     }
 
     /** Takes over what the last epoch has {@linkplain #carryover carried over}. */
     void inherit(Carryover carryover) {
         parts.synchronizer.inherit(carryover.timing());
+        parts.judge.inherit(carryover.judging());
+        parts.coolDown.inherit(carryover.coolDown());
+        parts.rejoins.inherit(carryover.coolDown());
         parts.stateTransfer.inherit(carryover);
     }
 

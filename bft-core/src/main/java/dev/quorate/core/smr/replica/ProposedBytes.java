@@ -39,6 +39,10 @@ public final class ProposedBytes {
         return in(current, at) < share;
     }
 
+    boolean isHalfUsed(View current, SequenceNumber at) {
+        return 2 * in(current, at) >= share;
+    }
+
     /** Whether a correct primary may have proposed a batch of {@code length} bytes at {@code at}. */
     public boolean fits(View current, SequenceNumber at, int length) {
         return in(current, at) + Footprint.of(length) <= share + largest;

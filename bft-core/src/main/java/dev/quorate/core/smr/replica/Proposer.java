@@ -1,5 +1,6 @@
 package dev.quorate.core.smr.replica;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
@@ -126,7 +127,7 @@ public final class Proposer {
         }
         int depth = headsForCheckpoint ? pipeline.deepest() : pipeline.depth();
         while (parts.pool.hasReady() && reachCapacity(pipeline.deepest()) && mayPropose(depth)) {
-            List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, maxBytes);
+            List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, maxBytes, this::holdsBack);
             if (requests.isEmpty()) {
                 return;
             } else if (predicts) {
@@ -135,6 +136,11 @@ public final class Proposer {
                 propose(requests, Bytes.EMPTY);
             }
         }
+    }
+
+    private boolean holdsBack(ClientId client) {
+        SequenceNumber at = lastProposed.next();
+        return proposed.isHalfUsed(parts.view(), at) && parts.checkpointPolicy.holdsBack(client, at);
     }
 
     private void padUpTo(SequenceNumber checkpoint) {

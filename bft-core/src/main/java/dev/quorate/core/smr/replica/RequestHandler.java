@@ -39,11 +39,12 @@ public final class RequestHandler {
             answerQuestion(id);
             return;
         }
-        boolean isNew = !answerAgain(id) && offer(request);
+        boolean hasResult = answerAgain(id);
+        boolean isNew = !hasResult && offer(request);
         parts.budget.onRequest(request.message());
         // A faulty replica can replay any request. And clients send each one to the primary first.
         if (!request.isForwarded() && !(isNew && parts.isPrimary())) {
-            parts.waits.onRepeated(request.message());
+            parts.waits.onRepeated(request.message(), hasResult);
         }
     }
 

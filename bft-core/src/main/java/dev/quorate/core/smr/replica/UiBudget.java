@@ -37,6 +37,7 @@ final class UiBudget {
     private final Deque<Long> spentAt = new ArrayDeque<>();
 
     private long tick;
+    private long enteredAt;
 
     UiBudget(ClusterConfig config, RequestPool pool) {
         this.config = config;
@@ -62,6 +63,7 @@ final class UiBudget {
 
     /** A view was entered: its primary is not to blame for earlier spending. */
     void onEntered() {
+        enteredAt = tick;
         leastOverdraft = budget.isPresent() ? overdraft() : Long.MAX_VALUE;
     }
 
@@ -105,7 +107,12 @@ final class UiBudget {
         return budget.filter(UsigBudget::isLow).isPresent() && !hasSignedChange();
     }
 
-    /** The same for what has waited so many ticks. A faulty primary can keep the budget low by spending each refill on something else. */
+    /** Whether the budget is low, and this view has hardly used any of it. */
+    boolean excusesView() {
+        return excuses(tick - enteredAt);
+    }
+
+    /** Whether the budget excuses a wait of so many ticks. A faulty primary can keep the budget low by spending each refill on something else. */
     boolean excuses(long waitedTicks) {
         boolean isPassedOver = spentAt.size() == UsigBudget.MARGIN && tick - spentAt.element() < waitedTicks;
         return excusesWaiting() && !isPassedOver;

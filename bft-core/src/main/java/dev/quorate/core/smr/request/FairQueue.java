@@ -8,6 +8,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Decides which session's request is proposed next, by start-time fair queueing (Goyal, Vin and Cheng 1996). Clients that have
@@ -19,11 +20,16 @@ import java.util.TreeSet;
  */
 final class FairQueue<S> {
     private final class Client {
+        private final ClientId id;
         private final Set<S> sessions = new LinkedHashSet<>();
         /** The virtual time at which its next request starts: the bytes that it has had, or would have had if it had waited. */
         private long start;
         /** Breaks ties: the client that was queued first goes first. */
         private long ticket;
+
+        private Client(ClientId id) {
+            this.id = id;
+        }
     }
 
     private final Map<ClientId, Client> clients = new TreeMap<>();
@@ -40,7 +46,7 @@ final class FairQueue<S> {
 
     /** A session has a request to propose. If it is queued already, it keeps its place. */
     void add(ClientId id, S session) {
-        Client client = clients.computeIfAbsent(id, absent -> new Client());
+        Client client = clients.computeIfAbsent(id, Client::new);
         if (client.sessions.isEmpty()) {
             enqueue(client);
         }
@@ -60,18 +66,23 @@ final class FairQueue<S> {
         }
     }
 
-    /** The session whose turn it is. There must be one. */
-    S first() {
-        return queue.first().sessions.iterator().next();
+    /** The session whose turn it is, if these clients are passed over; null if there is none. */
+    S first(Predicate<ClientId> isHeldBack) {
+        for (Client client : queue) {
+            if (!isHeldBack.test(client.id)) {
+                return client.sessions.iterator().next();
+            }
+        }
+        return null;
     }
 
-    /** Takes the {@linkplain #first first} session out of the queue, and charges its client. */
-    void take(long bytes) {
-        S session = first();
-        Client client = queue.pollFirst();
+    /** Takes the {@linkplain #first first} session out of the queue, and charges its client. Being passed over saves up nothing. */
+    void take(ClientId id, S session, long bytes) {
+        Client client = clients.get(id);
+        queue.remove(client);
         client.sessions.remove(session);
-        virtualTime = client.start;
-        client.start += bytes;
+        virtualTime = Math.max(virtualTime, client.start);
+        client.start = virtualTime + bytes;
         if (!client.sessions.isEmpty()) {
             enqueue(client);
         }

@@ -17,15 +17,42 @@ final class ServiceLag {
     private final Deque<Given> unfinished = new ArrayDeque<>();
     private final Recent longest;
     private long tick;
+    /** For comparisons, which status intervals are too coarse for: when each unfinished position was given, by the wall clock. */
+    private final Deque<Long> givenMillis = new ArrayDeque<>();
+
+    private final Recent longestMillis;
 
     /** @param memoryTicks for how many status intervals a lag is remembered at least */
     ServiceLag(long memoryTicks) {
         longest = Recent.highest(memoryTicks);
+        longestMillis = Recent.highest(memoryTicks);
+    }
+
+    void inherit(long lagTicks) {
+        longest.add(lagTicks, tick);
+    }
+
+    void onGiven(long nowMillis) {
+        givenMillis.add(nowMillis);
+    }
+
+    void onFinished(long nowMillis) {
+        if (!givenMillis.isEmpty()) {
+            longestMillis.add(Math.max(0, nowMillis - givenMillis.remove()), tick);
+        }
+    }
+
+    /** The longest recent lag, in milliseconds, rounded up. */
+    long millis() {
+        return 1 + longestMillis.value(tick).orElse(0);
     }
 
     /** A status interval has passed. The service was given everything up to {@code given}, and is done up to {@code finished}. */
     void onTick(SequenceNumber given, SequenceNumber finished) {
         tick++;
+        if (!given.isAfter(finished)) {
+            givenMillis.clear(); // A service with a damaged map has dropped its batches.
+        }
         unfinished.removeIf(
                 earlier -> !earlier.upTo().isAfter(finished) || earlier.upTo().isAfter(given));
         if (given.isAfter(unfinished.isEmpty() ? finished : unfinished.getLast().upTo())) {

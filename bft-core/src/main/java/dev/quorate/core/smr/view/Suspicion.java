@@ -28,6 +28,10 @@ public enum Suspicion {
 
     // Somebody is served badly.
     CLIENT_COMPLAINS(When.AFTER_TENURE, "%s complains that its calls are slow"),
+    SLOWER_THAN_BEFORE(When.AFTER_TENURE, "calls of %s take %s ms, and took %s ms under an earlier primary"),
+    TRIAL(
+            When.AFTER_TENURE,
+            "calls of %s take %s ms, and another primary may be faster. This is only a trial: see primaryTrialSeconds"),
     REQUEST_WAITS(When.AFTER_TENURE, "it keeps a request of %s waiting"),
     REJOIN_WAITS(When.AFTER_TENURE, "it keeps a REJOIN waiting"),
     CHECKPOINT_WAITS(When.AFTER_TENURE, "it keeps a checkpoint waiting"),

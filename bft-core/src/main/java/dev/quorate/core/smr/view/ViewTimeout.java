@@ -3,16 +3,21 @@ package dev.quorate.core.smr.view;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.smr.Carryover;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The view timeout: for how long a primary may be silent.
  *
  * <p>A primary <i>fails</i> if the timeout runs out in its view. The last {@code f} primaries that failed may all be faulty, so the
- * timeout doubles only when yet another one fails. It halves after {@value #BATCHES} batches if no silence among them lasted for more
- * than a quarter of it. So where everything is slow it grows until it fits, and then stays.
+ * timeout doubles only when yet another one fails. A primary is <i>quick</i> if no silence among {@value #BATCHES} batches lasts
+ * for more than a quarter of the timeout. No primary halves the timeout alone: either {@code f} others were quick before it, or it has
+ * outlasted two tenures, so that nobody can have been waiting.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
  * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
@@ -30,6 +35,10 @@ final class ViewTimeout {
     /** The last {@code f} primaries under which the time ran out, the oldest first. */
     private final Set<ReplicaId> failed = new LinkedHashSet<>();
 
+    /** The primaries that were quick since the timeout last changed. */
+    private final Set<ReplicaId> quick = new TreeSet<>();
+
+    private long ticksInOffice;
     private boolean hasRunOut;
     /** Since the last {@value #BATCHES} batches, or since the view began. */
     private long longestSilence;
@@ -42,17 +51,16 @@ final class ViewTimeout {
         this.f = f;
     }
 
-    int doublings() {
-        return doublings;
+    Carryover.Timing carryover(Carryover.Tenure tenure) {
+        return new Carryover.Timing(doublings, uiMillis, Optional.of(tenure), List.copyOf(failed), List.copyOf(quick));
     }
 
     /** Takes over the timeout of the last epoch. */
-    void inherit(int earlierDoublings) {
-        doublings = earlierDoublings;
-    }
-
-    long uiMillis() {
-        return uiMillis;
+    void inherit(Carryover.Timing earlier) {
+        doublings = earlier.doublings();
+        uiMillis = Math.max(uiMillis, earlier.uiMillis());
+        failed.addAll(earlier.failed());
+        quick.addAll(earlier.quick());
     }
 
     /** From now on, one UI takes this long. */
@@ -79,9 +87,10 @@ final class ViewTimeout {
         return Math.max(2, (millis() + intervalMillis - 1) / intervalMillis);
     }
 
-    /** The primary has been silent for so many ticks. */
-    void onSilence(long ticks) {
-        longestSilence = Math.max(longestSilence, ticks);
+    /** A status interval has passed in a view, whose primary has been silent for so many ticks. */
+    void onTick(long silentTicks) {
+        ticksInOffice++;
+        longestSilence = Math.max(longestSilence, silentTicks);
     }
 
     /** The time has run out: for the NEW-VIEW, or for the next batch. */
@@ -90,14 +99,22 @@ final class ViewTimeout {
     }
 
     /** A batch has been executed. */
-    void onBatch() {
+    void onBatch(ReplicaId primary) {
         if (++batches == BATCHES) {
             if (4 * longestSilence <= Math.max(4, ticks())) {
-                doublings = Math.max(0, doublings - 1);
-                failed.clear();
+                onQuick(primary);
             }
             batches = 0;
             longestSilence = 0;
+        }
+    }
+
+    private void onQuick(ReplicaId primary) {
+        quick.add(primary);
+        if (quick.size() > f || ticksInOffice >= 2 * Tenure.TIMEOUTS * ticks()) {
+            doublings = Math.max(0, doublings - 1);
+            failed.clear();
+            quick.clear();
         }
     }
 
@@ -106,7 +123,9 @@ final class ViewTimeout {
         if (hasRunOut && failed.add(primary) && failed.size() > f) {
             failed.remove(failed.iterator().next());
             doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
+            quick.clear();
         }
+        ticksInOffice = 0;
         hasRunOut = false;
         longestSilence = 0;
         batches = 0;

@@ -63,7 +63,7 @@ class ExecutionTest extends TestParts {
     @Test
     void aMarkerCountsAsOneBatchWhenTheViewTimeoutShrinks() {
         use(4, SMALL.with(Limit.WINDOW, 128).with(Limit.CHECKPOINT_INTERVAL, 64));
-        parts.synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty()));
+        parts.synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty(), List.of(), List.of(id(3))));
 
         schedule(Batch.MARKER);
         LongStream.rangeClosed(1, 64).forEach(this::completes);
@@ -93,11 +93,11 @@ class ExecutionTest extends TestParts {
     void aRequestThatWasSkippedIsProposedAgain() {
         waits(request(0, 1, 1));
         waits(request(0, 1, 2));
-        parts.pool.nextBatch(2, 1000);
+        parts.pool.nextBatch(2, 1000, held -> false);
 
         schedule(batch(2));
 
-        assertThat(parts.pool.nextBatch(2, 1000)).hasSize(2);
+        assertThat(parts.pool.nextBatch(2, 1000, held -> false)).hasSize(2);
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -12,11 +14,12 @@ import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What replica 1 of four passes on to the primary. Its share is 16,000 bytes in a status interval. */
 class ForwardingTest extends TestParts {
-    private final RequestHandler requests;
+    private RequestHandler requests;
     private long lastSession;
 
     ForwardingTest() {
@@ -62,6 +65,23 @@ class ForwardingTest extends TestParts {
         assertThat(flood(1)).isEqualTo(64);
         ticks(1);
         assertThat(flood(0)).isEqualTo(64);
+    }
+
+    @Test
+    void manyClientsShareFourSessionsWorth() {
+        use(TestCluster.of(Protocol.PBFT, 4, 6, Limits.defaults()), new CommonParts());
+        requests = new RequestHandler(parts, () -> {}, false);
+
+        assertThat(IntStream.range(0, 6).map(this::flood).sum()).isEqualTo(4 * 64);
+    }
+
+    @Test
+    void aPrimaryThatIsReplacedPassesOnFourMibOfAClient() {
+        parts.synchronizer.resume(new View(1), true);
+        arrive(8, 1 << 20);
+        parts.synchronizer.resume(new View(2), true);
+
+        assertThat(sessionsIn(step(bare::enter))).hasSize(4);
     }
 
     /** Request 2 of ever new sessions can never be ordered. Returns how many go out. */

@@ -116,7 +116,8 @@ class ModeStepsTest extends TestParts {
     @Test
     void executedBatchesShortenTheTimeoutAgain() {
         use(4, Limits.defaults());
-        bare.inherit(new Carryover(new Carryover.Timing(1, 0, Optional.empty()), new TreeMap<>()));
+        bare.inherit(new Carryover(
+                new Carryover.Timing(1, 0, Optional.empty(), List.of(), List.of(id(3))), new TreeMap<>()));
 
         for (int at = 1; at <= 32; at++) {
             schedule(Batches.nullBatch());

@@ -53,7 +53,7 @@ class RequestPoolStepsTest extends TestParts {
         assertThat(pool.offer(request(0, 2, 2), 0)).isEqualTo(Offer.REFUSED);
         assertThat(pool.offer(half(2, 1), 0)).isEqualTo(Offer.ADDED);
 
-        assertThat(pool.nextBatch(9, 1 << 20)).containsExactly(half(1, 1), half(2, 1));
+        assertThat(pool.nextBatch(9, 1 << 20, held -> false)).containsExactly(half(1, 1), half(2, 1));
         assertThat(pool.offer(request(0, 1, 2), 0)).isEqualTo(Offer.REFUSED);
     }
 
@@ -65,7 +65,8 @@ class RequestPoolStepsTest extends TestParts {
         pool.offer(half(2, 1), 0);
 
         assertThat(pool.size()).isEqualTo(2);
-        assertThat(pool.nextBatch(9, half(1, 1).frame().length())).containsExactly(half(1, 1));
+        assertThat(pool.nextBatch(9, half(1, 1).frame().length(), held -> false))
+                .containsExactly(half(1, 1));
     }
 
     @Test
@@ -82,7 +83,7 @@ class RequestPoolStepsTest extends TestParts {
         settle(1, 1);
         pool.tick();
         assertThat(pool.oldestWaiting()).contains(new RequestPool.Wait(request(0, 1, 2), 1));
-        assertThat(pool.nextBatch(9, 1000)).containsExactly(request(0, 1, 2));
+        assertThat(pool.nextBatch(9, 1000, held -> false)).containsExactly(request(0, 1, 2));
     }
 
     @Test

@@ -361,8 +361,8 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void theTimeoutHalvesAfter32QuickBatches() {
-        synchronizer.inherit(new Carryover.Timing(2, 0, Optional.empty()));
+    void theTimeoutHalvesAfter32QuickBatchesOfASecondPrimary() {
+        synchronizer.inherit(new Carryover.Timing(2, 0, Optional.empty(), List.of(), List.of(id(3))));
         tick(11);
         repeat(32, synchronizer::onProgress);
         tick(10);
@@ -372,6 +372,14 @@ class SynchronizerStepsTest extends TestParts {
         synchronizer.onProgress();
 
         assertThat(synchronizer.timeoutTicks()).isEqualTo(20);
+    }
+
+    @Test
+    void aPrimaryThatIsTooFarBehindToBeginItsViewGivesItUp() {
+        areIn(1, 2, 3);
+        stable(4);
+
+        assertThat(timerFires(1).sent(ReqViewChange.class)).hasSize(1);
     }
 
     @Test

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.smr.Carryover;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +37,8 @@ class ViewTimeoutTest {
 
     private void orders(int batches, int silentTicks) {
         for (int batch = 0; batch < batches; batch++) {
-            timeout.onSilence(silentTicks);
-            timeout.onBatch();
+            timeout.onTick(silentTicks);
+            timeout.onBatch(new ReplicaId(0));
         }
     }
 
@@ -80,5 +82,44 @@ class ViewTimeoutTest {
         assertThat(timeout.ticks()).isEqualTo(20);
         orders(BATCHES, 1);
         assertThat(timeout.ticks()).isEqualTo(10);
+    }
+
+    private void hasQuickView(int primary) {
+        for (int batch = 0; batch < 10 * BATCHES; batch++) {
+            timeout.onBatch(new ReplicaId(primary));
+        }
+        timeout.onLeft(new ReplicaId(primary));
+    }
+
+    @Test
+    void fPrimariesCannotHalveItWithinTheirTenures() {
+        fails(3);
+        IntStream.of(0, 1, 0, 1).forEach(this::hasQuickView);
+        assertThat(timeout.ticks()).isEqualTo(20);
+
+        hasQuickView(2);
+        assertThat(timeout.ticks()).isEqualTo(10);
+    }
+
+    @Test
+    void onePrimaryHalvesItAfterTwoTenures() {
+        fails(3);
+        orders(3 * BATCHES, 0);
+        assertThat(timeout.ticks()).isEqualTo(20);
+
+        orders(BATCHES, 0);
+        assertThat(timeout.ticks()).isEqualTo(10);
+    }
+
+    @Test
+    void aRenewalDoesNotEraseWhoHasFailed() {
+        fails(2);
+        ViewTimeout next = new ViewTimeout(Limits.defaults(), 2);
+        next.inherit(timeout.carryover(new Carryover.Tenure(new ReplicaId(2), 0, false)));
+
+        next.runOut();
+        next.onLeft(new ReplicaId(2));
+
+        assertThat(next.ticks()).isEqualTo(20);
     }
 }

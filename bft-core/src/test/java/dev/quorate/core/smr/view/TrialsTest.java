@@ -1,0 +1,139 @@
+package dev.quorate.core.smr.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Versions;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.replica.CommonParts;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** How replica 1 judges comparisons. A tenure has thirty status intervals, and the period of trials two hundred. */
+class TrialsTest extends TestParts {
+    private static final ClientId CLIENT = new ClientId(0);
+    private static final List<Request> CALL = List.of(new Request(new RequestId(CLIENT, 1, 1), Bytes.EMPTY));
+
+    private long millis;
+    private long serviceMillis;
+
+    TrialsTest() {
+        configure(20);
+    }
+
+    private void configure(int periodSeconds) {
+        ClusterConfig newest = keys.config().withVersions(Versions.newest());
+        use(keys.in(newest.withLimits(SMALL.with(Limit.PRIMARY_TRIAL_SECONDS, periodSeconds))), new CommonParts());
+    }
+
+    private void tick() {
+        parts.judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 0));
+    }
+
+    private void serve(int ticks) {
+        repeat(ticks, () -> {
+            parts.judge.onScheduled(CALL);
+            millis += serviceMillis;
+            parts.readings.onClock(millis);
+            parts.judge.onExecuted();
+            tick();
+        });
+    }
+
+    private void compare(long callMillis, long earlierMillis) {
+        parts.judge.onComplaint(new Complaint(CLIENT, callMillis - 2 * earlierMillis, 0, callMillis, earlierMillis));
+    }
+
+    /** What the replica reports when the comparison comes after a tenure. */
+    private List<String> reasons(long callMillis, long earlierMillis) {
+        serve(30);
+        compare(callMillis, earlierMillis);
+        return step(() -> serve(1)).notices(Notice.PrimarySuspected.class).stream()
+                .map(Notice.PrimarySuspected::reason)
+                .toList();
+    }
+
+    private void enter(int view) {
+        parts.synchronizer.enter(new View(view));
+        bare.enter();
+    }
+
+    @Test
+    void aPeriodHasOneTrial() {
+        assertThat(reasons(100, 0)).singleElement().asString().contains("client 0 take 100 ms", "only a trial");
+        enter(2);
+        assertThat(reasons(100, 0)).isEmpty();
+        serve(130);
+        assertThat(reasons(100, 30)).isEmpty();
+        assertThat(reasons(100, 30)).hasSize(1);
+    }
+
+    @Test
+    void aPrimaryThatIsFourTimesAsSlowNeedsNoTrial() {
+        compare(100, 0);
+        enter(2);
+
+        assertThat(reasons(44, 10)).isEmpty();
+        assertThat(reasons(46, 10))
+                .containsExactly("calls of client 0 take 46 ms, and took 10 ms under an earlier primary");
+    }
+
+    @Test
+    void aViewChangeWithoutComparisonsIsNoTrial() {
+        enter(2);
+
+        assertThat(reasons(100, 0)).hasSize(1);
+    }
+
+    @Test
+    void aTrialCountsInTheNextEpoch() {
+        compare(100, 0);
+        enter(2);
+        Carryover.Judging last = parts.judge.carryover();
+        configure(20);
+        parts.judge.inherit(last);
+
+        assertThat(reasons(100, 0)).isEmpty();
+    }
+
+    @Test
+    void twiceTheTimeOfTheServiceIsExcused() {
+        serviceMillis = 20;
+
+        assertThat(reasons(42, 0)).isEmpty();
+        assertThat(reasons(43, 0)).hasSize(1);
+    }
+
+    @Test
+    void anIdleClusterTriesNobody() {
+        serve(25);
+        compare(100, 0);
+
+        assertThat(step(() -> repeat(50, this::tick)).effects()).isEmpty();
+    }
+
+    @Test
+    void thePrimaryDoesNotJudgeItself() {
+        enter(1);
+
+        assertThat(reasons(100, 1)).isEmpty();
+    }
+
+    @Test
+    void operatorsCanTurnItOffAndEarlierLevelsLackIt() {
+        configure(0);
+        assertThat(reasons(100, 1)).isEmpty();
+
+        use(4, SMALL);
+        assertThat(reasons(100, 1)).isEmpty();
+    }
+}
