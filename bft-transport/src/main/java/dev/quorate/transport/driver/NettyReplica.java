@@ -41,6 +41,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,25 @@ public final class NettyReplica implements ControlledReplica {
     /** @param mayStop opens when the protocol is ready to stop, or has ended */
     private record InEpoch(Rounds rounds, ReplicaNetwork network, CountDownLatch mayStop) {}
 
+    /** What the application sees. Several threads may end a replica at once, so the state only moves down this list. */
+    private enum State {
+        /** Lasts longer than the driver runs: until the application can see why the replica has ended, or closes it. */
+        RUNNING,
+        STOPPED,
+        STOPPED_WITH_REPLAY,
+        REMOVED
+    }
+
+    /** Why the rounds end, unless by a close or an ordinary failure. The replica thread acts on it: a round may be on an event loop. */
+    private sealed interface Cause {
+        record Halted(HaltException halt) implements Cause {}
+
+        record Removed() implements Cause {}
+
+        /** The next epoch may need another version of the service, so the log must not advise a restart with the same one. */
+        record CannotEnterEpoch() implements Cause {}
+    }
+
     private final ReplicaLifecycle lifecycle;
     private final ReplicaFiles files;
     private final Function<ClusterConfig, TransportLimits> limits;
@@ -75,18 +95,11 @@ public final class NettyReplica implements ControlledReplica {
     private final Thread thread;
 
     private volatile InEpoch epoch;
-    /** Unlike the driver's, it turns false only when {@link #removed} or {@link #failure} says why, or the replica is closed. */
-    private volatile boolean isRunning = true;
-    /** Null unless the protocol has halted. The replica thread tells of it, because the round may be on an event loop. */
-    private volatile HaltException halt;
-
-    /** The next epoch may need another version of the service, so the log must not advise a restart with the same one. */
-    private volatile boolean failedToEnter;
-
-    private volatile boolean removed;
-    private volatile boolean isDismissed;
-    private volatile boolean leftReplay;
     private volatile long clockAheadMillis;
+
+    private final AtomicReference<State> state = new AtomicReference<>(State.RUNNING);
+    /** Null if there is none. A halt overrides a removal, and both override a failure to enter an epoch. */
+    private final AtomicReference<Cause> endCause = new AtomicReference<>();
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final AtomicBoolean releasing = new AtomicBoolean();
@@ -214,12 +227,12 @@ public final class NettyReplica implements ControlledReplica {
         public void halted(String reason) {
             LOG.error("{} stops, since its state is wrong: {}", id(), reason);
             files.halted(reason);
-            halt = new HaltException(reason);
+            endCause.set(new Cause.Halted(new HaltException(reason)));
         }
 
         @Override
         public void removed() {
-            isDismissed = true;
+            endCause.updateAndGet(known -> known instanceof Cause.Halted ? known : new Cause.Removed());
         }
 
         @Override
@@ -238,12 +251,13 @@ public final class NettyReplica implements ControlledReplica {
                 results.end();
                 epoch.mayStop().countDown();
             }
-            if (halt != null) {
-                failure.complete(halt);
-            } else if (isDismissed) {
+            Cause cause = endCause.get();
+            if (cause instanceof Cause.Halted halted) {
+                failure.complete(halted.halt());
+            } else if (cause instanceof Cause.Removed) {
                 release();
-                removed = true;
-            } else if (!failedToEnter) {
+                advanceTo(State.REMOVED);
+            } else if (cause == null) {
                 warnOfReplay();
             }
         } catch (Throwable e) {
@@ -251,7 +265,7 @@ public final class NettyReplica implements ControlledReplica {
             LOG.error("{} stops after an unexpected failure", id(), e);
             failure.complete(e);
         } finally {
-            isRunning = false;
+            advanceTo(State.STOPPED);
             lanes.stop(driver.service()::closeSnapshot);
             disconnect(); // No peer must mistake this replica for a live one.
             reports.observer().stopped(id());
@@ -261,11 +275,11 @@ public final class NettyReplica implements ControlledReplica {
     /** Only now is it certain: the replica may have executed more since the checkpoint for which it waited. */
     private void warnOfReplay() {
         if (replays() && lifecycle.current().core().protocol().hasResultsToReplay()) {
-            leftReplay = true;
             LOG.info(
                     "{} stops without a last checkpoint, and will replay its log: start it with the same version of"
                             + " its service",
                     id());
+            advanceTo(State.STOPPED_WITH_REPLAY);
         }
     }
 
@@ -278,7 +292,7 @@ public final class NettyReplica implements ControlledReplica {
     private void onFailed(Job job, Throwable cause) {
         boolean isExplained = cause instanceof IOException || cause instanceof ConfigException;
         if (job == Job.ENTER_EPOCH) {
-            failedToEnter = true;
+            endCause.compareAndSet(null, new Cause.CannotEnterEpoch());
         }
         if (job == Job.CERTIFY && !driver.isRunning()) {
             LOG.info("{} stops without its last UI, which its next start will find: {}", id(), cause.toString());
@@ -312,8 +326,12 @@ public final class NettyReplica implements ControlledReplica {
 
     private void end(Throwable cause) {
         failure.complete(cause);
-        isRunning = false;
+        advanceTo(State.STOPPED);
         driver.end();
+    }
+
+    private void advanceTo(State next) {
+        state.updateAndGet(now -> now.compareTo(next) < 0 ? next : now);
     }
 
     private void disconnect() {
@@ -356,12 +374,12 @@ public final class NettyReplica implements ControlledReplica {
 
     @Override
     public boolean isRunning() {
-        return isRunning;
+        return state.get() == State.RUNNING;
     }
 
     @Override
     public boolean isRemoved() {
-        return removed;
+        return state.get() == State.REMOVED;
     }
 
     /** What has been counted since the replica started. */
@@ -384,7 +402,7 @@ public final class NettyReplica implements ControlledReplica {
 
     @Override
     public void kill() {
-        isRunning = false;
+        advanceTo(State.STOPPED);
         driver.stop();
         release();
         reports.awaitListener(STOP_TIMEOUT_MILLIS);
@@ -413,7 +431,7 @@ public final class NettyReplica implements ControlledReplica {
 
     @Override
     public boolean hasLeftReplay() {
-        return leftReplay;
+        return state.get() == State.STOPPED_WITH_REPLAY;
     }
 
     // --- the end
