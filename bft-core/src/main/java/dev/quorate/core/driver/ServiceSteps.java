@@ -63,10 +63,7 @@ public class ServiceSteps {
         } else if (effect instanceof Effect.InstallState install) {
             addCall(ended -> afterSnapshot(() -> install(install, thenEnd(done, ended))));
         } else if (effect instanceof Effect.Execute batch && batch.migration().isPresent()) {
-            addCall(ended -> afterSnapshot(() -> {
-                callBeganNanos = OptionalLong.empty();
-                call(effect, done, ended);
-            }));
+            addCall(ended -> afterSnapshot(() -> migrate(batch, done, ended)));
         } else {
             addCall(ended -> call(effect, done, ended));
         }
@@ -128,6 +125,11 @@ public class ServiceSteps {
         });
     }
 
+    private void migrate(Effect.Execute batch, Consumer<Event> done, Runnable ended) {
+        callBeganNanos = OptionalLong.empty();
+        call(batch, done, ended);
+    }
+
     private void install(Effect.InstallState effect, Consumer<Event> done) {
         callBeganNanos = OptionalLong.empty();
         host.run(Job.INSTALL_STATE, () -> {
@@ -175,7 +177,10 @@ public class ServiceSteps {
         }
     }
 
-    /** A snapshot from when it is taken until it is closed. */
+    /**
+     * A snapshot from when it is taken until it is closed. Its stages are {@link #storeMap}, {@link #writeState}, {@link #keepState},
+     * {@link #onWritten} and {@link #closeIfOpen}. If the map is damaged, the snapshot skips to {@code onWritten}.
+     */
     private final class OpenSnapshot {
         private final ServiceRunner.PendingSnapshot snapshot;
 
@@ -187,17 +192,27 @@ public class ServiceSteps {
             this.snapshot = snapshot;
         }
 
-        /** The engine gets the map first, and then the store gets the state: a crash may separate them. */
         private void write(Consumer<Event> answer) {
-            Consumer<Event> done = answer.andThen(answered -> onWritten());
+            storeMap(answer.andThen(answered -> onWritten()));
+        }
+
+        /** The engine gets the map first, and then the store gets the state: a crash may separate them. */
+        private void storeMap(Consumer<Event> done) {
             unlessDamaged(Job.STORE_MAP, done, () -> {
                 snapshot.storeMap();
-                return () -> unlessDamaged(Job.WRITE_SNAPSHOT, done, () -> {
-                    Event.SnapshotTaken taken = snapshot.write();
-                    return () ->
-                            keep(Job.KEEP_SNAPSHOT, taken.sequenceNumber(), taken.image(), () -> done.accept(taken));
-                });
+                return () -> writeState(done);
             });
+        }
+
+        private void writeState(Consumer<Event> done) {
+            unlessDamaged(Job.WRITE_SNAPSHOT, done, () -> {
+                Event.SnapshotTaken taken = snapshot.write();
+                return () -> keepState(taken, done);
+            });
+        }
+
+        private void keepState(Event.SnapshotTaken taken, Consumer<Event> done) {
+            keep(Job.KEEP_SNAPSHOT, taken.sequenceNumber(), taken.image(), () -> done.accept(taken));
         }
 
         private void unlessDamaged(Job job, Consumer<Event> done, Host.Step step) {
@@ -217,13 +232,15 @@ public class ServiceSteps {
                 next = waiting;
             }
             next.run();
-            addCall(ended -> {
-                if (equals(open)) {
-                    afterSnapshot(ended);
-                } else {
-                    ended.run(); // A call that waited for it has closed it.
-                }
-            });
+            addCall(this::closeIfOpen);
+        }
+
+        private void closeIfOpen(Runnable ended) {
+            if (equals(open)) {
+                afterSnapshot(ended);
+            } else {
+                ended.run(); // A call that waited for it has closed it.
+            }
         }
 
         private void whenWritten(Runnable next) {
