@@ -28,7 +28,7 @@ import java.util.Optional;
  * @param health its own judgement; {@link ClusterHealth} checks it against the other replicas'
  * @param workingPeers the other replicas that it hears, that vote, and that keep up with it, in the order of their ids
  * @param trouble what keeps it from serving until somebody acts
- * @param javaVersion the feature release of the Java that it runs on, such as 17; 0 if it does not say
+ * @param details all further facts
  */
 public record ReplicaStatus(
         ReplicaId replica,
@@ -52,7 +52,44 @@ public record ReplicaStatus(
         ReplicaHealth health,
         List<ReplicaId> workingPeers,
         Optional<Trouble> trouble,
-        int javaVersion) {
+        Details details) {
+    /** Further facts about a replica. Later versions add methods here, so that the status needs no further constructor. Immutable. */
+    public static final class Details {
+        /** The details of a replica that reports none. */
+        public static final Details NONE = new Details(0);
+
+        private final int javaVersion;
+
+        private Details(int javaVersion) {
+            this.javaVersion = javaVersion;
+        }
+
+        /** The feature release of the Java that the replica runs on, such as 17; 0 if the replica does not report it. */
+        public int javaVersion() {
+            return javaVersion;
+        }
+
+        /** A copy of these details with another {@link #javaVersion()}. */
+        public Details withJavaVersion(int version) {
+            return new Details(version);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Details that && javaVersion == that.javaVersion;
+        }
+
+        @Override
+        public int hashCode() {
+            return javaVersion;
+        }
+
+        @Override
+        public String toString() {
+            return "Details[javaVersion=" + javaVersion + "]";
+        }
+    }
+
     public ReplicaStatus {
         if (pendingRequests < 0 || connectedClients < 0 || rejectedMessages < 0 || surplusMessages < 0) {
             throw new IllegalArgumentException("a negative count");
@@ -62,7 +99,7 @@ public record ReplicaStatus(
         workingPeers = List.copyOf(workingPeers);
     }
 
-    /** The status of a replica that does not name its version of Java. */
+    /** The status of a replica that reports no details. */
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -107,7 +144,7 @@ public record ReplicaStatus(
                 health,
                 workingPeers,
                 trouble,
-                0);
+                Details.NONE);
     }
 
     /** The status of a replica that names no trouble. */

@@ -83,7 +83,7 @@ class HealthTest {
         ReplicaStatus status = Patience.inspect(cluster.client(0), 1);
         assertThat(status.supported())
                 .isEqualTo(new SupportedVersions(Versions.oldestLevel(), Versions.newestLevel(), 0, 3));
-        assertThat(status.javaVersion()).isEqualTo(Runtime.version().feature());
+        assertThat(status.details().javaVersion()).isEqualTo(Runtime.version().feature());
         cluster.await(
                 "replica 1 is not needed",
                 () -> ClusterHealth.mayStop(cluster.config(), Patience.inspect(cluster.client(0), 1)));

@@ -187,7 +187,7 @@ public final class Rounds {
                 driver.health().health(),
                 driver.health().workingPeers(epoch.membership().config()),
                 checks.trouble().or(driver.health()::hang).or(protocol::trouble),
-                Runtime.version().feature());
+                ReplicaStatus.Details.NONE.withJavaVersion(Runtime.version().feature()));
     }
 
     /** The protocol has reported something. */

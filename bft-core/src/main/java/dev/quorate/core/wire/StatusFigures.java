@@ -96,8 +96,8 @@ final class StatusFigures {
             add(pairs, MAP_DAMAGED, map.isDamaged() ? 1 : 0);
         });
         status.trouble().ifPresent(trouble -> add(pairs, trouble));
-        if (status.javaVersion() > 0) {
-            add(pairs, JAVA_VERSION, status.javaVersion());
+        if (status.details().javaVersion() > 0) {
+            add(pairs, JAVA_VERSION, status.details().javaVersion());
         }
         return pairs;
     }
@@ -157,7 +157,7 @@ final class StatusFigures {
                         .filter(kind -> kind.code() == figures.values.getOrDefault(TROUBLE, 0L))
                         .findFirst()
                         .map(figures::trouble),
-                small(figures.values.getOrDefault(JAVA_VERSION, 0L)));
+                ReplicaStatus.Details.NONE.withJavaVersion(small(figures.values.getOrDefault(JAVA_VERSION, 0L))));
     }
 
     private Trouble trouble(Trouble.Kind kind) {

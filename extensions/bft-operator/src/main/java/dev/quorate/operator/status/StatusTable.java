@@ -83,8 +83,9 @@ final class StatusTable {
     /** Java does not promise how many entries a stream reads, and a call's budget counts them. */
     private static Optional<String> mixedJava(ClusterConfig config, Map<ReplicaId, ReplicaStatus> answers) {
         Map<Integer, List<String>> replicas = new TreeMap<>();
-        answers.forEach((id, status) -> replicas.computeIfAbsent(status.javaVersion(), version -> new ArrayList<>())
-                .add(number(config, id)));
+        answers.forEach(
+                (id, status) -> replicas.computeIfAbsent(status.details().javaVersion(), version -> new ArrayList<>())
+                        .add(number(config, id)));
         replicas.remove(0);
         if (replicas.size() < 2 || !CallRules.of(config).hasBudget()) {
             return Optional.empty();

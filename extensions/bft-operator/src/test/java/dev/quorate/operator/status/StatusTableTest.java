@@ -74,7 +74,7 @@ class StatusTableTest {
                 ReplicaHealth.READY,
                 List.of(),
                 Optional.empty(),
-                version);
+                ReplicaStatus.Details.NONE.withJavaVersion(version));
     }
 
     @Test
