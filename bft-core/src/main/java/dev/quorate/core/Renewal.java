@@ -59,25 +59,16 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
             long renewals = in.getLong();
             NavigableMap<ReplicaId, Bytes> nonces = new TreeMap<>();
             for (int left = in.getInt(); left > 0; left--) {
-                nonces.put(new ReplicaId(in.getInt()), take(in, NONCE_BYTES));
+                nonces.put(new ReplicaId(in.getInt()), Bytes.read(in, NONCE_BYTES));
             }
             List<UsigIdentity> usigs = new ArrayList<>();
             for (int left = in.getInt(); left > 0; left--) {
-                usigs.add(UsigIdentity.decode(take(in, in.getInt())));
+                usigs.add(UsigIdentity.decode(Bytes.read(in, in.getInt())));
             }
             return Optional.of(new Renewal(renewals, nonces, usigs));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("a renewal that is cut off", e);
         }
-    }
-
-    private static Bytes take(ByteBuffer in, int length) {
-        if (length < 0 || length > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return Bytes.wrap(bytes);
     }
 
     /**

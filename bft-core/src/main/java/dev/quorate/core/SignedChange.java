@@ -240,20 +240,11 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
                 throw new IllegalArgumentException("a change with " + count + " signatures");
             }
             for (int left = count; left > 0; left--) {
-                signatures.put(in.getInt(), take(in, in.getInt()));
+                signatures.put(in.getInt(), Bytes.read(in, in.getInt()));
             }
-            return new SignedChange(take(in, in.remaining()), signatures);
+            return new SignedChange(Bytes.read(in, in.remaining()), signatures);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("not a change of the configuration", e);
         }
-    }
-
-    private static Bytes take(ByteBuffer in, int length) {
-        if (length < 0 || length > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return Bytes.wrap(bytes);
     }
 }

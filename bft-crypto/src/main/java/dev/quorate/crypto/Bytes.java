@@ -1,5 +1,6 @@
 package dev.quorate.crypto;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -48,6 +49,21 @@ public final class Bytes implements Comparable<Bytes> {
             throw new IndexOutOfBoundsException(length + " bytes at " + offset + " of " + bytes.length);
         }
         return length == 0 ? EMPTY : new Bytes(bytes, offset, length);
+    }
+
+    /**
+     * Copies the next {@code length} bytes of a buffer, and moves its position past them. The length may come from hostile input: it is
+     * checked before any memory is allocated.
+     *
+     * @throws BufferUnderflowException if the length is negative, or the buffer has fewer bytes left
+     */
+    public static Bytes read(ByteBuffer in, int length) {
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return wrap(bytes);
     }
 
     /** The bytes of a hexadecimal string; throws {@link IllegalArgumentException} if it is not one. */

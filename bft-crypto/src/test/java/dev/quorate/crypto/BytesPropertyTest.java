@@ -3,6 +3,7 @@ package dev.quorate.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import net.jqwik.api.Example;
@@ -79,5 +80,19 @@ class BytesPropertyTest {
     void refusesWhatIsNotHexadecimal() {
         assertThatThrownBy(() -> Bytes.fromHex("0")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Bytes.fromHex("0g")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Property
+    void readCopiesWhatIsThereAndRefusesEveryOtherLength(@ForAll byte[] content) {
+        ByteBuffer in = ByteBuffer.wrap(content);
+        for (int length : new int[] {-1, content.length + 1, Integer.MAX_VALUE}) {
+            assertThatThrownBy(() -> Bytes.read(in, length)).isInstanceOf(BufferUnderflowException.class);
+        }
+        Bytes expected = Bytes.copyOf(content);
+        Bytes read = Bytes.read(in, content.length);
+        Arrays.fill(content, (byte) 7);
+
+        assertThat(read).isEqualTo(expected);
+        assertThat(in.hasRemaining()).isFalse();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.usig;
 
 import dev.quorate.crypto.Bytes;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
@@ -52,32 +53,19 @@ public record UsigIdentity(String provider, long epoch, Bytes key, Bytes attesta
     /** Decodes the output of {@link #encode}; throws {@link IllegalArgumentException} for any other bytes. */
     public static UsigIdentity decode(Bytes encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded.toArray());
-        String provider = new String(take(in, 1).toArray(), StandardCharsets.ISO_8859_1);
-        if (in.remaining() < 8) {
-            throw cutOff();
+        try {
+            String provider =
+                    new String(Bytes.read(in, Byte.toUnsignedInt(in.get())).toArray(), StandardCharsets.ISO_8859_1);
+            long epoch = in.getLong();
+            Bytes key = Bytes.read(in, Short.toUnsignedInt(in.getShort()));
+            Bytes attestation = Bytes.read(in, Short.toUnsignedInt(in.getShort()));
+            UsigIdentity identity = new UsigIdentity(provider, epoch, key, attestation);
+            if (in.hasRemaining()) {
+                throw new IllegalArgumentException(in.remaining() + " bytes too many for a USIG identity");
+            }
+            return identity;
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("a USIG identity that is cut off", e);
         }
-        UsigIdentity identity = new UsigIdentity(provider, in.getLong(), take(in, 2), take(in, 2));
-        if (in.hasRemaining()) {
-            throw new IllegalArgumentException(in.remaining() + " bytes too many for a USIG identity");
-        }
-        return identity;
-    }
-
-    /** A byte string after its length, which is never believed beyond what is there. */
-    private static Bytes take(ByteBuffer in, int lengthBytes) {
-        if (in.remaining() < lengthBytes) {
-            throw cutOff();
-        }
-        int length = lengthBytes == 1 ? Byte.toUnsignedInt(in.get()) : Short.toUnsignedInt(in.getShort());
-        if (in.remaining() < length) {
-            throw cutOff();
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return Bytes.wrap(bytes);
-    }
-
-    private static IllegalArgumentException cutOff() {
-        return new IllegalArgumentException("a USIG identity that is cut off");
     }
 }

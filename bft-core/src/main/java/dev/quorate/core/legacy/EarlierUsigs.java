@@ -33,9 +33,7 @@ public final class EarlierUsigs {
             if (name.startsWith(CELL)) {
                 ReplicaId of = new ReplicaId(Integer.parseInt(name.substring(CELL.length())));
                 for (ByteBuffer in = value.unsafeBuffer(); in.hasRemaining(); ) {
-                    byte[] one = new byte[in.getInt()];
-                    in.get(one);
-                    add(of, UsigIdentity.decode(Bytes.wrap(one)));
+                    add(of, UsigIdentity.decode(Bytes.read(in, in.getInt())));
                 }
             }
         });

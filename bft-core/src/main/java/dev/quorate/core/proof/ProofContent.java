@@ -155,7 +155,7 @@ public record ProofContent(
         ProofQuery query = new ProofQuery(field(in), Optional.of(field(in)).filter(to -> !to.isEmpty()), in.getInt());
         List<Bytes> handovers = list(in, MAX_HANDOVERS, "handovers");
         Bytes stable = field(in);
-        Digest top = Digest.of(take(in, Digest.LENGTH).toArray());
+        Digest top = Digest.of(slice(in, Digest.LENGTH).toArray());
         MapRoot map = MapRoot.read(in);
         List<Bytes> nodes = list(in, QueryRun.MAX_NODES, "nodes");
         if (in.hasRemaining()) {
@@ -177,10 +177,11 @@ public record ProofContent(
     }
 
     private static Bytes field(ByteBuffer in) {
-        return take(in, in.getInt());
+        return slice(in, in.getInt());
     }
 
-    private static Bytes take(ByteBuffer in, int length) {
+    /** Unlike {@link Bytes#read}, this copies nothing: the fields share the memory of the encoded proof. */
+    private static Bytes slice(ByteBuffer in, int length) {
         if (length < 0 || length > in.remaining()) {
             throw new BufferUnderflowException();
         }

@@ -93,14 +93,9 @@ record SnapshotFile(SequenceNumber sequenceNumber, Bytes certificate, Bytes mani
                 return Optional.empty();
             }
             in.position(HEADER_BYTES);
-            return Optional.of(new SnapshotFile(at, bytes(in, certificate), bytes(in, manifest), parts(in, chunks)));
+            return Optional.of(
+                    new SnapshotFile(at, Bytes.read(in, certificate), Bytes.read(in, manifest), parts(in, chunks)));
         }
-    }
-
-    private static Bytes bytes(ByteBuffer in, int length) {
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return Bytes.wrap(bytes);
     }
 
     private static List<Part> parts(ByteBuffer in, int count) {

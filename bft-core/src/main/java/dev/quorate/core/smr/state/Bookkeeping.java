@@ -107,14 +107,14 @@ public final class Bookkeeping {
     public static Head restore(StateImage state, SessionTable sessions) {
         ByteBuffer in = state.bookkeeping().unsafeBuffer();
         Head head = readHead(in);
-        sessions.decode(take(in, in.remaining()), state.largeResults());
+        sessions.decode(Bytes.read(in, in.remaining()), state.largeResults());
         return head;
     }
 
     private static Head readHead(ByteBuffer in) {
         long time = in.getLong();
         Optional<End> end = time < 0
-                ? Optional.of(new End(in.getLong(), new SequenceNumber(in.getLong()), take(in, in.getInt())))
+                ? Optional.of(new End(in.getLong(), new SequenceNumber(in.getLong()), Bytes.read(in, in.getInt())))
                 : Optional.empty();
         int count = in.getInt();
         NavigableMap<Integer, SequenceNumber> rejoins = new TreeMap<>();
@@ -135,17 +135,11 @@ public final class Bookkeeping {
             skip(ahead, Integer.BYTES + 3 * Long.BYTES);
             skip(ahead, ahead.getInt());
         }
-        return take(in, ahead.position() - in.position());
+        return Bytes.read(in, ahead.position() - in.position());
     }
 
     private static void skip(ByteBuffer in, int length) {
         in.position(in.position() + length);
-    }
-
-    private static Bytes take(ByteBuffer in, int length) {
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return Bytes.wrap(bytes);
     }
 
     /** One that consists of these bytes. */
