@@ -47,7 +47,10 @@ public record Backup(
         return BackupReader.verify(file, Trust.in(cluster));
     }
 
-    /** The same with the fingerprint that the cluster's folder had when the backup was taken. It also proves the service files. */
+    /**
+     * Verifies a whole file with the fingerprint that the cluster's folder had when the backup was taken. It also proves the
+     * service files.
+     */
     public static Backup verify(Path file, Fingerprint fingerprint) throws IOException {
         return BackupReader.verify(file, Trust.inFingerprint(fingerprint));
     }

@@ -69,8 +69,8 @@ public interface BftClient extends AutoCloseable {
     }
 
     /**
-     * The same for a checker whose configuration is known. The proof has been verified with that one, too, and brings no older
-     * handovers. It is refused if the replicas no longer have those that it takes.
+     * Gets a proof, as {@link #prove(ProofQuery)} does, for a checker whose configuration is known. The proof has been verified
+     * with that one, too, and brings no older handovers. It is refused if the replicas no longer have those that it takes.
      *
      * @throws IllegalArgumentException if {@code checker} is the configuration of another cluster
      */
@@ -189,7 +189,7 @@ public interface BftClient extends AutoCloseable {
     }
 
     /**
-     * The same for a client that goes on when the cluster {@linkplain ClusterChange#clientKey gives it another key}. Its session and
+     * Connects a client that goes on when the cluster {@linkplain ClusterChange#clientKey gives it another key}. Its session and
      * its open operations continue, even if it was not connected at the time. {@link ClusterFolder#connect} does this by itself.
      *
      * @param nextIdentities gets the latest configuration that the client knows, and returns the keys that it may have been given.

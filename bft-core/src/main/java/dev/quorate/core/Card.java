@@ -133,7 +133,7 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
         return SignedCard.load(file).verified(file.toString());
     }
 
-    /** The same for a text. */
+    /** Parses a card's text, and verifies its signatures. */
     public static Card parse(String text) {
         return CardText.read(text, "the text").verified("the text");
     }

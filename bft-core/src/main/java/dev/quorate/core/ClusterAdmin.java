@@ -57,7 +57,7 @@ public final class ClusterAdmin implements AutoCloseable {
         return client.change(SignedChange.of(change.inForce(), change.next(), administrators));
     }
 
-    /** The same for a change that was signed elsewhere. */
+    /** Changes the cluster by a change that was signed elsewhere. */
     public CompletableFuture<ClusterConfig> change(SignedChange change) {
         return client.change(change);
     }

@@ -82,7 +82,7 @@ public final class ClusterChange {
         return addReplica(nextNumber(), host, port, key);
     }
 
-    /** The same with an explicit number: see {@link ReplicaInfo#number}. */
+    /** Adds a new replica with an explicit number: see {@link ReplicaInfo#number}. */
     public ClusterChange addReplica(int number, String host, int port, PublicKey key) {
         added.add(new ReplicaInfo(new ReplicaId(0), host, port, key, number));
         return this;
@@ -110,7 +110,7 @@ public final class ClusterChange {
         return replaceReplica(id, nextNumber(), host, port, key);
     }
 
-    /** The same with an explicit number: see {@link ReplicaInfo#number}. */
+    /** Replaces a replica by a new one with an explicit number: see {@link ReplicaInfo#number}. */
     public ClusterChange replaceReplica(ReplicaId id, int number, String host, int port, PublicKey key) {
         find(id);
         replicas.put(id, new ReplicaInfo(id, host, port, key, number));

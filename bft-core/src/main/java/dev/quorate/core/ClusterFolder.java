@@ -71,17 +71,17 @@ public record ClusterFolder(Path path) {
             this(protocol, limits, fastReads, usig, usigSettings, SignatureScheme.DEFAULT);
         }
 
-        /** The same with other limits. */
+        /** A copy of these choices with other limits. */
         public Choices withLimits(Limits others) {
             return new Choices(protocol, others, fastReads, usig, usigSettings, signatures);
         }
 
-        /** The same with fast reads or without. */
+        /** A copy of these choices with fast reads or without. */
         public Choices withFastReads(boolean wanted) {
             return new Choices(protocol, limits, wanted, usig, usigSettings, signatures);
         }
 
-        /** The same with other signatures. */
+        /** A copy of these choices with other signatures. */
         public Choices withSignatures(String scheme) {
             return new Choices(protocol, limits, fastReads, usig, usigSettings, scheme);
         }
@@ -228,7 +228,7 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * The same with further builder options, such as a listener.
+     * Starts a replica of this folder with further builder options, such as a listener.
      *
      * @param more may change anything before the start
      */
@@ -256,7 +256,10 @@ public record ClusterFolder(Path path) {
         return connect(config(), id);
     }
 
-    /** The same with a configuration of its own, such as one with {@linkplain ClusterConfig#withLimits another timeout}. */
+    /**
+     * Connects a client of this folder with a configuration of its own, such as one with {@linkplain ClusterConfig#withLimits
+     * another timeout}.
+     */
     public BftClient connect(ClusterConfig cluster, int id) throws IOException {
         return BftClient.connect(
                 cluster, clientIdentity(cluster, id), inForce -> FolderFiles.nextOfClient(this, id, inForce));

@@ -165,7 +165,7 @@ public final class Decision {
     }
 
     /**
-     * The same with further signatures.
+     * A copy of this decision with further signatures.
      *
      * @throws IllegalArgumentException if they are those of another decision
      */

@@ -41,7 +41,7 @@ public record Fingerprint(Bytes value) {
         return of(config, settings(folder));
     }
 
-    /** The same with settings as {@link #settings} returns them, such as those in a backup. */
+    /** The fingerprint of a configuration, together with settings as {@link #settings} returns them, such as those in a backup. */
     public static Fingerprint of(ClusterConfig config, SortedMap<String, Bytes> settings) {
         List<String> parts = new ArrayList<>(
                 List.of("quorate-fingerprint", config.fingerprint().toHex()));

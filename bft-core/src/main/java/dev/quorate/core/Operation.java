@@ -68,14 +68,14 @@ public final class Operation {
         return agreed;
     }
 
-    /** The same operation in another version of the service, for tests. The constructors give version 0. */
+    /** A copy of this operation in another version of the service, for tests. The constructors give version 0. */
     public Operation withServiceVersion(int version) {
         return version == serviceVersion
                 ? this
                 : new Operation(client, sequenceNumber, bytes, agreed, index, version, rules);
     }
 
-    /** The same operation under other rules, for tests. The constructors give {@link CallRules#FIRST}. */
+    /** A copy of this operation under other rules, for tests. The constructors give {@link CallRules#FIRST}. */
     public Operation withRules(CallRules others) {
         return new Operation(
                 client, sequenceNumber, bytes, agreed, index, serviceVersion, Objects.requireNonNull(others));

@@ -41,7 +41,7 @@ public record ProofQuery(Bytes from, Optional<Bytes> to, int limit) {
         return to.equals(Optional.of(KeyRange.successor(from)));
     }
 
-    /** The same query for the keys after {@code key}. Throws {@link IllegalArgumentException} if its range has none. */
+    /** This query for the keys after {@code key}. Throws {@link IllegalArgumentException} if its range has none. */
     public ProofQuery after(Bytes key) {
         return new ProofQuery(KeyRange.successor(key), to, limit);
     }

@@ -72,7 +72,7 @@ public final class Restore {
         return new Restore(merged, Fingerprint.settings(old.path()), progress);
     }
 
-    /** The same for backups of one epoch, which have this {@linkplain Backup#fingerprint fingerprint}. */
+    /** Reads, verifies and merges backups of one epoch, which have this {@linkplain Backup#fingerprint fingerprint}. */
     public static Restore of(List<Path> backups, Fingerprint fingerprint, Consumer<String> progress)
             throws IOException {
         BackupSet merged = BackupSet.read(backups, Trust.inFingerprint(fingerprint), Optional.empty(), progress);

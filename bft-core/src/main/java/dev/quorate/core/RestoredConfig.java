@@ -35,7 +35,10 @@ final class RestoredConfig {
         }
     }
 
-    /** The same for all parties, and different from that of a cluster that is founded with the same cards. */
+    /**
+     * The restored cluster's id. It is the same for all parties, and different from that of a cluster that is founded with the
+     * same cards.
+     */
     static Bytes clusterId(ClusterConfig founded, ClusterConfig old, SequenceNumber last) {
         Digest digest = Digest.sha256(
                 DOMAIN,

@@ -48,7 +48,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return new SignedChange(configuration, new TreeMap<>()).signedBy(inForce, administrators);
     }
 
-    /** The same change with the signatures of these administrators only. Throws as {@link #of} does. */
+    /** A copy of this change with the signatures of these administrators only. Throws as {@link #of} does. */
     public SignedChange signedBy(ClusterConfig inForce, List<Identity> administrators) {
         NavigableMap<Integer, Bytes> own = new TreeMap<>();
         byte[] content = signed(inForce, configuration);
@@ -71,7 +71,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     }
 
     /**
-     * The same change with one more signature. The signer's key may stay outside this process, for example in a hardware
+     * A copy of this change with one more signature. The signer's key may stay outside this process, for example in a hardware
      * module. {@link #of} makes a change without signatures if it is given no administrators.
      *
      * @throws ConfigException if the signer is not one of the administrators
@@ -86,7 +86,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     }
 
     /**
-     * The same change with a signature of {@link #bytesToSign} that another program has made.
+     * A copy of this change with a signature of {@link #bytesToSign} that another program has made.
      *
      * @throws ConfigException if no administrator's key verifies it
      */
@@ -109,7 +109,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         }
     }
 
-    /** The same change with the signatures of both. */
+    /** A copy of this change with the signatures of both. */
     public SignedChange with(SignedChange other) {
         if (!configuration.equals(other.configuration)) {
             throw new IllegalArgumentException("these are signatures of two different changes");
@@ -130,7 +130,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return next(inForce);
     }
 
-    /** The same, whoever has signed so far. */
+    /** The next configuration, whoever has signed so far. */
     public ClusterConfig next(ClusterConfig inForce) {
         if (configuration.length() > MAX_CONFIGURATION_BYTES) {
             throw new IllegalArgumentException("the configuration has " + configuration.length()

@@ -44,7 +44,7 @@ public final class SnapshotPart {
         return new SnapshotPart(pieces);
     }
 
-    /** The same, but a content that is a single piece is not copied. */
+    /** A part with this content. A content that is a single piece is not copied. */
     public static SnapshotPart of(Bytes content) {
         boolean isPiece = !content.isEmpty() && content.length() <= MAX_PIECE_BYTES;
         return isPiece ? new SnapshotPart(List.of(content)) : of(content.unsafeArray());

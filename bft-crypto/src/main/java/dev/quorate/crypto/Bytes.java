@@ -43,7 +43,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes);
     }
 
-    /** The same for {@code length} bytes from {@code offset} on. */
+    /** Takes over {@code length} bytes from {@code offset} on, without a copy: the caller must not change them afterwards. */
     public static Bytes wrap(byte[] bytes, int offset, int length) {
         if (offset < 0 || length < 0 || length > bytes.length - offset) {
             throw new IndexOutOfBoundsException(length + " bytes at " + offset + " of " + bytes.length);
@@ -89,7 +89,7 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(array, offset + length - count, count);
     }
 
-    /** The same bytes in an array of their own; this value if they are already. */
+    /** These bytes in an array of their own; this value if they are already. */
     public Bytes compact() {
         return isWhole() ? this : new Bytes(toArray());
     }

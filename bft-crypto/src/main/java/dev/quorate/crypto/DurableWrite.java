@@ -48,7 +48,7 @@ public enum DurableWrite {
         syncName(file);
     }
 
-    /** The same for a text, in UTF-8. */
+    /** Makes or replaces a file atomically with a text, in UTF-8. */
     public void replace(Path file, String text) throws IOException {
         replace(file, text.getBytes(StandardCharsets.UTF_8));
     }

@@ -39,7 +39,7 @@ public final class KeyFiles {
         DurableWrite.OWN_SECRET.create(file, toPem(key).getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** The same for a key that the folder's owner has to read, also if root writes it. */
+    /** Durably writes a new private file for a key that the folder's owner has to read, also if root writes it. */
     public static void writeForFolder(Path file, PrivateKey key) throws IOException {
         DurableWrite.FOLDER_SECRET.create(file, toPem(key).getBytes(StandardCharsets.US_ASCII));
     }

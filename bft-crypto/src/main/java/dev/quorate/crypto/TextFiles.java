@@ -64,7 +64,10 @@ public final class TextFiles {
                 .replace(NO_BREAK_SPACE, ' ');
     }
 
-    /** The same for a file. Throws a {@link NotTextException} if it is longer than {@code maxBytes}. */
+    /**
+     * Reads a file with a mail or a pasted message, of which only the ASCII parts matter. Throws a {@link NotTextException} if it
+     * is longer than {@code maxBytes}.
+     */
     public static String readPasted(Path file, int maxBytes) throws IOException {
         return pasted(bytesOf(file, maxBytes));
     }

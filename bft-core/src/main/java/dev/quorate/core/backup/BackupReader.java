@@ -47,7 +47,7 @@ public final class BackupReader {
         }
     }
 
-    /** The same for a stream, which the caller closes. */
+    /** Reads and verifies a backup from a stream, which the caller closes. */
     public static Backup verify(InputStream stream, Trust trust) throws IOException {
         BackupReader reader = new BackupReader(stream, trust);
         return reader.finish(new Tails(trust));

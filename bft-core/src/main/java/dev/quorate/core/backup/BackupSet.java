@@ -75,7 +75,7 @@ public final class BackupSet {
         return new BackupSet(files, config, tail, base(files, tail, config), Machine.LOCAL);
     }
 
-    /** The same files, to be executed on another machine. */
+    /** These files, to be executed on another machine. */
     public BackupSet on(Machine other) {
         return new BackupSet(files, config, tail, base, other);
     }
@@ -152,7 +152,7 @@ public final class BackupSet {
         }
     }
 
-    /** The same files, continued from the newest state from which their tails reach {@code last}. Unchanged if there is none. */
+    /** These files, continued from the newest state from which their tails reach {@code last}. Unchanged if there is none. */
     public BackupSet reaching(SequenceNumber last) {
         return tail.certificates().headMap(last, true).descendingMap().values().stream()
                 .filter(certificate -> !config.epoch().begin().isAfter(certificate.sequenceNumber()))

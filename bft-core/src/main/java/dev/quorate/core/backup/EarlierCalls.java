@@ -23,7 +23,10 @@ import java.util.Optional;
 public final class EarlierCalls {
     private EarlierCalls() {}
 
-    /** The same stores, but opening such a one throws a {@link ConfigException} that names the way out. */
+    /**
+     * Wraps the stores, so that opening one with such calls of the epochs version throws a {@link ConfigException} that names the
+     * way out.
+     */
     public static StoreProvider guard(
             StoreProvider stores, ClusterConfig cluster, ReplicatedService service, Path usig) {
         return owner -> {

@@ -81,7 +81,7 @@ public final class RunningBackup {
         }
     }
 
-    /** The same for any target, which the caller closes. */
+    /** Takes a backup into any target, which the caller closes. */
     public static Backup take(
             BackupChannel channel, BackupTarget target, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
@@ -91,7 +91,7 @@ public final class RunningBackup {
         return target.publish(Trust.in(backup.config));
     }
 
-    /** The same without a file. The caller verifies what was written. */
+    /** Fetches a backup without a file. The caller verifies what was written. */
     public static void fetch(
             BackupChannel channel, Destination target, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {

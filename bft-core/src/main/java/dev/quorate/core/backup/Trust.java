@@ -32,7 +32,7 @@ public interface Trust {
         return Path.of("usig-N");
     }
 
-    /** The same trust, with this directory as {@link #usig}. */
+    /** This trust, with this directory as {@link #usig}. */
     default Trust withUsig(Path directory) {
         return new Trust() {
             @Override
@@ -47,7 +47,7 @@ public interface Trust {
         };
     }
 
-    /** The same with the first USIG in a cluster's folder, if it has one. */
+    /** This trust with the first USIG in a cluster's folder, if it has one. */
     default Trust withUsigOf(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return withUsig(files.filter(file -> file.getFileName().toString().matches("usig-\\d+"))
@@ -61,7 +61,7 @@ public interface Trust {
         return inHead(head -> head.config().fingerprint().equals(fingerprint));
     }
 
-    /** The same for the fingerprint that people compare. It also proves the service files. */
+    /** Trust in the fingerprint that people compare. It also proves the service files. */
     static Trust inFingerprint(Fingerprint fingerprint) {
         return inHead(head -> head.fingerprint().equals(fingerprint));
     }

@@ -47,7 +47,7 @@ public final class ReplicaDriver {
                 new ServiceSteps(lifecycle.current().core().service(), lifecycle::keep, host));
     }
 
-    /** The same with steps that a simulation watches, or a test plays. */
+    /** Creates a driver with steps that a simulation watches, or a test plays. */
     public ReplicaDriver(ReplicaLifecycle lifecycle, Host host, ReplicaObserver observer, ServiceSteps service) {
         this.lifecycle = lifecycle;
         this.host = host;

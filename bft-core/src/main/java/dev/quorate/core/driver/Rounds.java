@@ -118,7 +118,7 @@ public final class Rounds {
         post(new Work.Happened(event, () -> {}));
     }
 
-    /** The same for what the service has done. */
+    /** Has a round handle what the service has done. */
     void postResult(Event result) {
         post(new Work.Happened(result, host.admit(result)));
     }

@@ -41,7 +41,7 @@ public final class Tree {
         return new Tree(source, new Link(root.node()), root.size(), root.bytes(), 0);
     }
 
-    /** The same tree, which finds its nodes in {@code other} once they are stored. */
+    /** This tree, which finds its nodes in {@code other} once they are stored. */
     Tree on(NodeSource other) {
         return new Tree(other, root, size, bytes, changedBytes);
     }

@@ -35,7 +35,7 @@ public record Checkpoint(
         this(replica, sequenceNumber, root, List.of());
     }
 
-    /** The same, at the end of the epoch: where the streams stand is of no interest any more. */
+    /** This CHECKPOINT at the end of the epoch: where the streams stand is of no interest any more. */
     public Checkpoint endingWith(Digest configuration) {
         return new Checkpoint(replica, sequenceNumber, root, List.of(), Optional.of(configuration));
     }

@@ -22,12 +22,12 @@ public record MinPrepare(
         }
     }
 
-    /** The same without what travels beside it. */
+    /** This PREPARE without what travels beside it. */
     public MinPrepare header() {
         return new MinPrepare(replica, view, sequenceNumber, digest, newView, Optional.empty());
     }
 
-    /** The same with its batch beside it. */
+    /** This PREPARE with its batch beside it. */
     public MinPrepare with(Batch its) {
         return new MinPrepare(replica, view, sequenceNumber, digest, newView, Optional.of(its));
     }

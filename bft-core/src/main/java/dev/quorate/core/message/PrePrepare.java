@@ -21,12 +21,12 @@ public record PrePrepare(
         }
     }
 
-    /** The same proposal without its batch: what others quote. */
+    /** This proposal without its batch: what others quote. */
     public PrePrepare header() {
         return new PrePrepare(replica, view, sequenceNumber, digest, Optional.empty());
     }
 
-    /** The same proposal with its batch beside it. */
+    /** This proposal with its batch beside it. */
     public PrePrepare with(Batch its) {
         return new PrePrepare(replica, view, sequenceNumber, digest, Optional.of(its));
     }

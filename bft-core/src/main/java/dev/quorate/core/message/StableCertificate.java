@@ -43,7 +43,7 @@ public record StableCertificate(List<Signed<Checkpoint>> checkpoints) {
         return checkpoints.get(0).message().root();
     }
 
-    /** The same certificate with no more than {@code count} signers. */
+    /** This certificate with no more than {@code count} signers. */
     public StableCertificate withSigners(int count) {
         return new StableCertificate(checkpoints.stream().limit(count).toList());
     }

@@ -27,7 +27,7 @@ public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber afte
         HOLD,
         /** Answer at once, and forget the watch. */
         POLL,
-        /** The same for the position that the replica has executed, instead of {@code after}. */
+        /** Answer at once and forget the watch, but for the position that the replica has executed, instead of {@code after}. */
         POSITION,
         /** Forget the watch without an answer. */
         CANCEL

@@ -61,7 +61,10 @@ public final class Evidence {
         return config;
     }
 
-    /** The same for frames that nobody has verified: each one that does not lead towards the epoch is skipped. Empty if none arrives. */
+    /**
+     * The configuration of an epoch, reached through frames that nobody has verified: each one that does not lead towards the
+     * epoch is skipped. Empty if none arrives.
+     */
     public Optional<ClusterConfig> reach(ClusterConfig trusted, List<Bytes> offered, long epoch) {
         ClusterConfig config = trusted;
         for (Bytes frame : offered) {

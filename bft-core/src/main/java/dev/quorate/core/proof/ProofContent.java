@@ -62,7 +62,7 @@ public record ProofContent(
         return Envelope.unverified(frame).map(Envelope::membershipEpoch).orElse((long) Integer.MAX_VALUE);
     }
 
-    /** The same proof without its oldest handover. */
+    /** This proof without its oldest handover. */
     ProofContent withoutOldestHandover() {
         return new ProofContent(query, handovers.subList(1, handovers.size()), stable, top, map, nodes);
     }

@@ -50,7 +50,7 @@ public final class Handovers {
         return with(epoch, handover.frame(), isRenewal(handover.message()));
     }
 
-    /** The same with one that a store has kept. */
+    /** A copy with one more handover that a store has kept. */
     Handovers with(Bytes frame, boolean isRenewal) {
         return Envelope.unverified(frame)
                 .map(envelope -> with(envelope.membershipEpoch(), frame, isRenewal))

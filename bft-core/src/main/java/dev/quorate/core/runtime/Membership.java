@@ -21,13 +21,13 @@ public record Membership(ClusterConfig config, ReplicaId self, boolean removed, 
         return new Membership(config, self, false, Handovers.NONE);
     }
 
-    /** The same replica in the next epoch. */
+    /** This replica in the next epoch. */
     public Membership after(Verified<Handover> handover) {
         return new Membership(config, self, removed, handovers.with(handover))
                 .in(Handovers.next(config, handover.message()));
     }
 
-    /** The same replica in a later configuration. */
+    /** This replica in a later configuration. */
     Membership in(ClusterConfig later) {
         Optional<ReplicaId> place =
                 later.replicaNumbered(config.replica(self).number()).map(ReplicaInfo::id);

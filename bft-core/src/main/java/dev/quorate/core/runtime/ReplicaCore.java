@@ -74,12 +74,12 @@ public record ReplicaCore(
         };
     }
 
-    /** The same parts with another protocol. */
+    /** These parts with another protocol. */
     ReplicaCore with(ReplicaProtocol other) {
         return new ReplicaCore(id, validator, other, service, sealer);
     }
 
-    /** The same parts around another service runner. */
+    /** These parts around another service runner. */
     ReplicaCore with(ServiceRunner runner) {
         return new ReplicaCore(id, validator, protocol, runner, sealer);
     }

@@ -68,12 +68,12 @@ public final class FileStore implements ReplicaStore {
         return in(directory, Durability.SYNC);
     }
 
-    /** The same with another durability, which may differ from opening to opening. */
+    /** A store in a directory, with another durability, which may differ from opening to opening. */
     public static StoreProvider in(Path directory, Durability durability) {
         return in(directory, FileStoreSettings.of(durability));
     }
 
-    /** The same with custom settings. */
+    /** A store in a directory, with custom settings. */
     public static StoreProvider in(Path directory, FileStoreSettings settings) {
         Disk disk = new DirectoryDisk(directory);
         return owner -> open(disk, owner, settings, Engines.ROCKSDB_IF_AVAILABLE);

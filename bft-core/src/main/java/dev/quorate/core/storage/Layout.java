@@ -141,7 +141,7 @@ final class Layout {
         disk.syncNames();
     }
 
-    /** The same, but the name is durable only once the caller has synced the names. */
+    /** Replaces a file atomically, but the name is durable only once the caller has synced the names. */
     static void writeAside(Disk disk, String name, ByteBuffer... content) throws IOException {
         try (DiskFile file = disk.create(name + ASIDE)) {
             long position = 0;

@@ -42,7 +42,7 @@ public final class Authenticators {
     }
 
     /**
-     * The same, with other public keys in place of the replicas' keys.
+     * A client's authenticators, with other public keys in place of the replicas' keys.
      *
      * @param replicas as many as the cluster has
      */

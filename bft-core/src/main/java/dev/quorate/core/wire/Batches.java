@@ -47,7 +47,7 @@ public final class Batches {
     }
 
     /**
-     * The same batch, backed by {@code place}, which is a copy of its encoding. The original batch and its request
+     * A copy of the batch, backed by {@code place}, which is a copy of its encoding. The original batch and its request
      * frames can then be freed.
      */
     static Batch within(Batch batch, Bytes place) {

@@ -60,7 +60,7 @@ public record Envelope(
                 quoting(config.clusterId(), config.epoch().code(), new Signed<>(message, Bytes.EMPTY)));
     }
 
-    /** The same with {@code content} beside the signed payload. */
+    /** This envelope with {@code content} beside the signed payload. */
     Envelope beside(Bytes content) {
         return new Envelope(clusterId, type, sender, membershipEpoch, payload, signature, content);
     }
@@ -85,7 +85,7 @@ public record Envelope(
         }
     }
 
-    /** The same with {@code proof} as its signature. */
+    /** This envelope with {@code proof} as its signature. */
     Envelope with(Bytes proof) {
         return new Envelope(clusterId, type, sender, membershipEpoch, payload, proof, body);
     }

@@ -87,7 +87,7 @@ public final class MessageValidator {
     }
 
     /**
-     * The same for a replica that does not need signatures to authenticate the requests in a proposal.
+     * Creates a validator for a replica that does not need signatures to authenticate the requests in a proposal.
      *
      * @param vouched whether such a request comes from its client: {@link ClientKeys}
      */

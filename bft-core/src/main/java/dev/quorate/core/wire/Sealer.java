@@ -38,7 +38,7 @@ public final class Sealer {
         this(clusterId, membershipEpoch, self, signer, Optional.empty());
     }
 
-    /** The same for a replica with a USIG. What carries a UI may only be sealed by one thread at a time. */
+    /** Creates a sealer for a replica with a USIG. What carries a UI may only be sealed by one thread at a time. */
     public Sealer(Bytes clusterId, long membershipEpoch, int self, Signer signer, Optional<Usig> usig) {
         this(clusterId, membershipEpoch, self, signer, usig, Authenticators.NONE);
     }
@@ -159,7 +159,7 @@ public final class Sealer {
                 Bytes.EMPTY);
     }
 
-    /** The same message, with its batch backed by {@code place}. */
+    /** A copy of the message, with its batch backed by {@code place}. */
     @SuppressWarnings("unchecked") // Of the same type as it was.
     private static <M extends Message> M within(M message, Bytes place) {
         if (message instanceof PrePrepare prePrepare && prePrepare.batch().isPresent()) {

@@ -39,7 +39,7 @@ public final class Verified<M extends Message> {
     }
 
     /**
-     * The same, known to be of a type.
+     * This message, known to be of a type.
      *
      * @throws ClassCastException if the message is of another one
      */
@@ -51,7 +51,7 @@ public final class Verified<M extends Message> {
         return (Verified<T>) this;
     }
 
-    /** The same message, passed on by a replica that is not its sender. */
+    /** This message, passed on by a replica that is not its sender. */
     Verified<M> forwarded() {
         return new Verified<>(message, envelope, frame, true);
     }

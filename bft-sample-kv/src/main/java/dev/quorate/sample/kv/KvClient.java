@@ -90,13 +90,13 @@ public final class KvClient implements AutoCloseable {
         return prove(ProvenRange.queryOfKey(key), Optional.empty());
     }
 
-    /** The same for the entries of a {@link #scan}. The proof may end before {@code limit}. */
+    /** A proof of the entries of a {@link #scan}. The proof may end before {@code limit}. */
     public CompletableFuture<StateProof> proveScan(Bytes from, Optional<Bytes> to, int limit) {
         return prove(ProvenRange.queryOfRange(from, to, limit), Optional.empty());
     }
 
     /**
-     * The same for a query from {@link KvLayout}. Fails with a {@link KvException} if the replicas refuse it.
+     * A proof for a query from {@link KvLayout}. Fails with a {@link KvException} if the replicas refuse it.
      *
      * @param checker see {@link BftClient#prove(ProofQuery, ClusterConfig)}
      */

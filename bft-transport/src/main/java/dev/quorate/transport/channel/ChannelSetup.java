@@ -133,7 +133,7 @@ public record ChannelSetup(
         return certificateOf(channel).flatMap(members::owner);
     }
 
-    /** The same for the key of a replica that has been removed. */
+    /** The key that the other end of a channel has shown, if it is that of a replica that has been removed. */
     Optional<FormerKey> formerKeyOf(Channel channel) {
         return certificateOf(channel).flatMap(members::formerKey);
     }

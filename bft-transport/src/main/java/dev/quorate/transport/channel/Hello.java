@@ -58,12 +58,12 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
                 : Optional.empty();
     }
 
-    /** The same with another verdict. */
+    /** This HELLO with another verdict. */
     public Hello with(Verdict other) {
         return new Hello(version, cluster, session, other);
     }
 
-    /** The same as an answer to somebody who is refused. */
+    /** This HELLO as an answer to somebody who is refused. */
     Hello refusing(RejectionReason reason) {
         return with(Verdict.of(reason));
     }

@@ -38,7 +38,7 @@ public final class Members {
         return new Members(replicaKeys(config), config, Map.of());
     }
 
-    /** The same members, who also know which replicas have been removed. */
+    /** These members, who also know which replicas have been removed. */
     public Members after(Members earlier) {
         Map<Bytes, FormerKey> former = new HashMap<>(earlier.formerByKey);
         long epoch = earlier.config.epoch().code();

@@ -48,7 +48,7 @@ public record TransportLimits(
     /** What an envelope has around its operation or result, and the whole of a small message: at most this. */
     private static final int SMALL_FRAME_BYTES = 1024;
 
-    /** The same at both ends, whatever is configured. */
+    /** The interval of keep-alives. It is the same at both ends, whatever is configured. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(1);
     /** Longer than a pause of the garbage collector. */
     private static final Duration IDLE_TIMEOUT = KEEP_ALIVE.multipliedBy(5);

@@ -133,7 +133,7 @@ public final class ClientRuntime implements BftClient {
         return connect(config, identity, inForce -> List.of(), limits);
     }
 
-    /** The same with the keys that it may be given later: see {@link BftClient#connect(ClusterConfig, Identity, Function)}. */
+    /** A new client with the keys that it may be given later: see {@link BftClient#connect(ClusterConfig, Identity, Function)}. */
     public static ClientRuntime connect(
             ClusterConfig config,
             Identity identity,

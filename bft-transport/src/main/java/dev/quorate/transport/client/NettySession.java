@@ -207,7 +207,7 @@ final class NettySession {
         step.accept(ticket);
     }
 
-    /** The same for a call that is not sent if its caller cancels the future in time. */
+    /** Starts a call that is not sent if its caller cancels the future in time. */
     private void startCancellable(CompletableFuture<byte[]> result, LongConsumer step) {
         if (!result.isCancelled()) {
             start(result, step.andThen(ticket -> {

@@ -56,7 +56,7 @@ final class Lanes {
         }
     }
 
-    /** The same on the calling thread. */
+    /** Runs a step on the calling thread. */
     void runHere(Job job, Host.Step step) {
         try {
             if (!isForService(job)) {

@@ -58,14 +58,14 @@ public final class Dashboard implements AutoCloseable {
         return start(address, client, List.of());
     }
 
-    /** The same with buttons: for clusters on this machine, to see what faults do. Only its own browser can press them. */
+    /** Begins to serve the page with buttons: for clusters on this machine, to see what faults do. Only its own browser can press them. */
     public static Dashboard start(InetSocketAddress address, BftClient client, List<Action> actions)
             throws IOException {
         return start(address, client, actions, replica -> List.of());
     }
 
     /**
-     * The same, and shows what the buttons have done.
+     * Begins to serve the page with buttons, and shows what the buttons have done.
      *
      * @param conditions words for what only the program knows of a replica: {@code killed}, {@code paused} and {@code isolated}
      *     have their own colors. Must not block

@@ -71,7 +71,7 @@ public final class ReplicaEndpoint implements AutoCloseable {
         return meters;
     }
 
-    /** The same store, whose times are shown, too: {@code builder.storage(endpoint.timed(FileStore.in(directory)))}. */
+    /** Wraps a store, so that its times are shown, too: {@code builder.storage(endpoint.timed(FileStore.in(directory)))}. */
     public StoreProvider timed(StoreProvider stores) {
         return meters.timed(stores);
     }

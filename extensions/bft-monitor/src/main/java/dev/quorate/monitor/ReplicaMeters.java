@@ -56,7 +56,7 @@ public final class ReplicaMeters implements ReplicaListener {
         divergences = counter("quorate.divergences", "How often its state differed from the quorum's: look into it");
     }
 
-    /** The same store, whose times are taken: {@code builder.storage(meters.timed(FileStore.in(directory)))}. */
+    /** Wraps a store, so that its times are measured: {@code builder.storage(meters.timed(FileStore.in(directory)))}. */
     public StoreProvider timed(StoreProvider stores) {
         Timer appends = timer("quorate.store.append", "Until votes and proposals are on the disk, for a group of them");
         Timer checkpoints = timer("quorate.checkpoint.write", "Until the state of a checkpoint is on the disk");

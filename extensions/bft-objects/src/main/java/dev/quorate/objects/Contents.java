@@ -225,7 +225,7 @@ final class Contents {
         copy(index, trip.bytes);
     }
 
-    /** The same contents, in which the elements that have changed in place are read anew. */
+    /** These contents, in which the elements that have changed in place are read anew. */
     Contents repaired() {
         if (copies == null) {
             return this;

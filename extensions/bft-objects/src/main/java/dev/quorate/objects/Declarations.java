@@ -9,7 +9,7 @@ interface Declarations {
     @ReadOnly
     Optional<String> quorateDeclaration(byte[] version);
 
-    /** The same for clients. */
+    /** The asynchronous form of these methods, for clients. */
     interface Later {
         CompletableFuture<Optional<String>> quorateDeclaration(byte[] version);
     }

@@ -39,8 +39,8 @@ final class Description {
     }
 
     /**
-     * The same, and both must accept the same calls and write the same bytes. Every value names the declaration of its type, so even
-     * an unused constant is a difference.
+     * Requires that this version can follow {@code earlier}. Both versions must accept the same calls and write the same bytes.
+     * Every value names the declaration of its type, so even an unused constant is a difference.
      */
     void requireSideBySideWith(String earlier, int version) {
         requireCompatibleWith(earlier);
@@ -99,7 +99,7 @@ final class Description {
         return lines;
     }
 
-    /** The same for the declarations of stored collections. */
+    /** Requires that this version can read the declarations of stored collections. */
     void requireReadable(List<String> declarations) {
         check(declarations.stream().map(declaration -> "stored " + declaration).toList());
     }

@@ -45,7 +45,7 @@ public final class Entries<K, V> {
         return new Entries<>(object, field, StoredMap.class, key, value);
     }
 
-    /** The same with values of a generic type. */
+    /** The entries of a {@link StoredMap} with values of a generic type. */
     public static <K, V> Entries<K, V> ofMap(Class<?> object, String field, Class<K> key, ValueType<V> value) {
         return new Entries<>(object, field, StoredMap.class, key, value.type());
     }
@@ -60,7 +60,7 @@ public final class Entries<K, V> {
         return new Entries<>(object, field, StoredQueue.class, Long.class, element);
     }
 
-    /** The same with elements of a generic type. */
+    /** The elements of a {@link StoredQueue}, by their numbers, with elements of a generic type. */
     public static <E> Entries<Long, E> ofQueue(Class<?> object, String field, ValueType<E> element) {
         return new Entries<>(object, field, StoredQueue.class, Long.class, element.type());
     }
@@ -70,7 +70,7 @@ public final class Entries<K, V> {
         return new Entries<>(object, field, StoredValue.class, Long.class, value);
     }
 
-    /** The same with a value of a generic type. */
+    /** A {@link StoredValue} with a value of a generic type. */
     public static <V> Entries<Long, V> ofValue(Class<?> object, String field, ValueType<V> value) {
         return new Entries<>(object, field, StoredValue.class, Long.class, value.type());
     }
@@ -85,7 +85,7 @@ public final class Entries<K, V> {
         return Watch.await(watchAsync(client, span));
     }
 
-    /** The same without blocking. */
+    /** Begins to {@linkplain #watch(BftClient, Span) watch keys} without blocking. */
     public CompletableFuture<Watch<K, V>> watchAsync(BftClient client, Span<K> span) {
         return client.watch(range(span)).thenApply(now -> watch(client, span, now.position()));
     }
@@ -100,7 +100,7 @@ public final class Entries<K, V> {
         return Watch.await(watchAsync(client, prefix));
     }
 
-    /** The same without blocking. */
+    /** Begins to watch the keys with a prefix, without blocking. */
     public CompletableFuture<Watch<K, V>> watchAsync(BftClient client, Prefix<K> prefix) {
         return client.watch(layout.range(prefix)).thenApply(now -> watch(client, prefix, now.position()));
     }
@@ -122,7 +122,7 @@ public final class Entries<K, V> {
         return prove(client, Prefix.empty(), span);
     }
 
-    /** The same for the keys of a span that have a prefix. */
+    /** Gets a proof for the keys of a span that have a prefix. */
     public CompletableFuture<EntryProof> prove(BftClient client, Prefix<K> prefix, Span<K> span) {
         ProofQuery query = ProofQuery.range(layout.start(prefix, span), Optional.of(layout.end(prefix, span)));
         return client.prove(query).thenCompose(proof -> {
@@ -159,7 +159,7 @@ public final class Entries<K, V> {
         return keyType;
     }
 
-    /** The same for its values. */
+    /** The type of the collection's values. */
     public Type valueType() {
         return valueType;
     }

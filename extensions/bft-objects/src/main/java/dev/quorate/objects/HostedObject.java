@@ -204,7 +204,7 @@ final class HostedObject {
         }
     }
 
-    /** The same without the rollback. */
+    /** Takes the plain fields as the last good state, and does not roll back if that fails. */
     void keep() {
         if (state.settle() && fields.mayCacheElements()) {
             renew(); // Otherwise a cache would go on using elements that are no longer in the state.

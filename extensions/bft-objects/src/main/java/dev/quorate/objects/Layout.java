@@ -150,7 +150,7 @@ final class Layout<K, V> {
         return span.to().map(key -> bound(key, span.includesTo())).orElseGet(this::end);
     }
 
-    /** The same for the keys of a span that have a prefix. */
+    /** Where the keys of a span that have a prefix start in the map. */
     Bytes start(Prefix<K> first, Span<K> span) {
         return Collections.max(List.of(range(first).from(), start(span)));
     }

@@ -76,7 +76,10 @@ public final class LocalClient implements BftClient {
                         Limits.defaults().with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max())));
     }
 
-    /** The same under a cluster's rules, such as {@link CallRules#newest}. Otherwise calls have no budget, and results may have 64 MiB. */
+    /**
+     * Client 0 of a service under a cluster's rules, such as {@link CallRules#newest}. Otherwise calls have no budget, and
+     * results may have 64 MiB.
+     */
     public static LocalClient of(ReplicatedService service, CallRules rules) {
         return new LocalClient(new Host(service, rules), new ClientId(0));
     }
@@ -152,7 +155,7 @@ public final class LocalClient implements BftClient {
         }
     }
 
-    /** The same as {@link #invoke}, as in a cluster without fast reads. */
+    /** Acts like {@link #invoke}, as in a cluster without fast reads. */
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
         return invoke(operation);

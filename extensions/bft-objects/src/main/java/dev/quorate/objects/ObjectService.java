@@ -78,7 +78,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         return new ObjectService(new HostedObjects()).and(type, object);
     }
 
-    /** The same for an object that needs the agreed time, random numbers, or its caller: see {@link Agreed}. */
+    /** Replicates an object that needs the agreed time, random numbers, or its caller: see {@link Agreed}. */
     public static <T> ObjectService of(Class<T> type, Function<? super Agreed, ? extends T> object) {
         return new ObjectService(new HostedObjects()).and(type, object);
     }
@@ -95,7 +95,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         return this;
     }
 
-    /** The same for an object that needs the {@link Agreed} values. */
+    /** Replicates another object that needs the {@link Agreed} values. */
     public <T> ObjectService and(Class<T> type, Function<? super Agreed, ? extends T> object) {
         Supplier<T> made = () -> object.apply(objects.agreed());
         return and(type, made);

@@ -113,7 +113,7 @@ public final class ObjectSimulation {
     }
 
     /**
-     * The same with calls of your own, one at a time, instead of random ones:
+     * A simulation with calls of your own, one at a time, instead of random ones:
      *
      * <pre>{@code
      * ObjectSimulation.of(Accounts.class, () -> ObjectService.of(Accounts.class, Ledger::new),

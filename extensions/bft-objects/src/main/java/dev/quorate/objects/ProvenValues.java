@@ -47,7 +47,7 @@ public final class ProvenValues<K, V> {
         return covers(Prefix.empty(), span);
     }
 
-    /** The same for the keys of a span that have a prefix. */
+    /** Whether the proof has every entry for the keys of a span that have a prefix. */
     public boolean covers(Prefix<K> prefix, Span<K> span) {
         return proven.query().from().compareTo(values.layout().start(prefix, span)) <= 0
                 && proven.completeUpTo().orElseThrow().compareTo(values.layout().end(prefix, span)) >= 0;

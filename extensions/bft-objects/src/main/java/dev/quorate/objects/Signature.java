@@ -128,7 +128,7 @@ final class Signature {
         return description;
     }
 
-    /** The same with the constants of enums. */
+    /** The method's name and shapes, with the constants of enums. */
     MethodShape shape() {
         return new MethodShape(name, parameters.stream().map(Shape::of).toList(), result.map(Shape::of));
     }

@@ -53,12 +53,12 @@ public record Span<K>(Optional<K> from, boolean includesFrom, Optional<K> to, bo
                 : between(prefix, prefix.substring(0, length - 1) + (char) (prefix.charAt(length - 1) + 1));
     }
 
-    /** The same lower bound, up to {@code end} and without it. */
+    /** A span with this one's lower bound, up to {@code end} and without it. */
     public Span<K> before(K end) {
         return new Span<>(from, includesFrom, bound(end), false);
     }
 
-    /** The same lower bound, up to {@code last} and with it. */
+    /** A span with this one's lower bound, up to {@code last} and with it. */
     public Span<K> through(K last) {
         return new Span<>(from, includesFrom, bound(last), true);
     }

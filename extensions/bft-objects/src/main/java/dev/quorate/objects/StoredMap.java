@@ -82,7 +82,7 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
         return table().entries(span);
     }
 
-    /** The same for the keys of a span that have a prefix. */
+    /** The entries, in ascending order, for the keys of a span that have a prefix. */
     public Stream<Map.Entry<K, V>> entries(Prefix<K> prefix, Span<K> span) {
         return table().entries(prefix, span, false);
     }
@@ -92,7 +92,7 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
         return descending(Prefix.empty(), span);
     }
 
-    /** The same for the keys of a span that have a prefix. */
+    /** The entries, in descending order, for the keys of a span that have a prefix. */
     public Stream<Map.Entry<K, V>> descending(Prefix<K> prefix, Span<K> span) {
         return table().entries(prefix, span, true);
     }

@@ -77,7 +77,7 @@ public final class StoredQueue<E> extends StoredCollection<Long, E> {
         return table().entries(span);
     }
 
-    /** The same, newest first. */
+    /** The elements of a span with their numbers, newest first. */
     public Stream<Map.Entry<Long, E>> descending(Span<Long> span) {
         return table().entries(Prefix.empty(), span, true);
     }

@@ -41,7 +41,7 @@ public final class StoredSet<E> extends StoredCollection<E, Boolean> {
         return table().keys(span);
     }
 
-    /** The same for the elements of a span that have a prefix. */
+    /** The elements of a span that have a prefix, in their order. */
     public Stream<E> elements(Prefix<E> prefix, Span<E> span) {
         return table().keys(prefix, span, false);
     }
@@ -51,7 +51,7 @@ public final class StoredSet<E> extends StoredCollection<E, Boolean> {
         return descending(Prefix.empty(), span);
     }
 
-    /** The same for the elements of a span that have a prefix. */
+    /** The elements of a span that have a prefix, the last one first. */
     public Stream<E> descending(Prefix<E> prefix, Span<E> span) {
         return table().keys(prefix, span, true);
     }

@@ -53,7 +53,7 @@ final class Tables {
                 .findFirst();
     }
 
-    /** The same for a range that a client names, which is refused if no table contains it. */
+    /** The table for a range that a client names, which is refused if no table contains it. */
     Table<?, ?> holding(Bytes from, Optional<Bytes> to) throws OperationRefusedException {
         return find(from, to)
                 .orElseThrow(() -> new OperationRefusedException("The replicas have no such stored collection: check"

@@ -53,7 +53,7 @@ public final class Watch<K, V> {
     }
 
     /**
-     * The same without blocking. Let the future end before the next call. Cancelling it ends the wait, but may skip changes: to
+     * Waits for changes without blocking. Let the future end before the next call. Cancelling it ends the wait, but may skip changes: to
      * go on, resume at the {@link #position} from before this call.
      */
     public CompletableFuture<Changes<K, V>> nextAsync(Duration wait) {

@@ -118,7 +118,7 @@ public final class OperatorCommand implements Runnable {
     }
 
     /**
-     * The same with further commands.
+     * Runs one command for a program with further commands.
      *
      * @param more objects with picocli's {@code @Command}, such as the {@code GatewayCommand} of {@code bft-gateway}
      */
@@ -162,7 +162,7 @@ public final class OperatorCommand implements Runnable {
     }
 
     /**
-     * The same for a program that knows its service, which {@code restore} and {@code recover} need.
+     * Adds the operator's commands, for a program that knows its service, which {@code restore} and {@code recover} need.
      *
      * @param service makes the service in its initial state
      */

@@ -142,7 +142,10 @@ public final class TestCluster
         return start(number, service, builder -> {});
     }
 
-    /** The same with further options, which apply after those of {@link TestClusterBuilder#eachReplica}. */
+    /**
+     * Starts a replica with another service and with further options, which apply after those of {@link
+     * TestClusterBuilder#eachReplica}.
+     */
     public Replica start(int number, ReplicatedService service, Consumer<Replica.Builder> options) {
         return parts().replicas.start(number, Objects.requireNonNull(service), options);
     }
@@ -180,7 +183,7 @@ public final class TestCluster
         parts().replicas.startAll();
     }
 
-    /** The same with another version of the service, which later starts use, too. */
+    /** Starts the replicas that are not running with another version of the service, which later starts use, too. */
     public void startAll(Supplier<? extends ReplicatedService> version) {
         parts().replicas.use(Objects.requireNonNull(version));
         startAll();
@@ -215,8 +218,8 @@ public final class TestCluster
     }
 
     /**
-     * The same with calls between the steps, while old and new code run side by side. It fails as soon as the replicas refuse each
-     * other, or come to different results or states.
+     * Gives one replica after the other new code, with calls between the steps, while old and new code run side by side. It fails
+     * as soon as the replicas refuse each other, or come to different results or states.
      *
      * @param calls run after each replica's restart
      */

@@ -85,7 +85,7 @@ public final class ClusterKeys {
         return new ClusterKeys(config, replicas, clients);
     }
 
-    /** The same members and keys under another cluster id. */
+    /** These members and keys under another cluster id. */
     public ClusterKeys withOtherClusterId() {
         ClusterConfig other =
                 config.toBuilder().clusterId(ClusterConfig.newClusterId(RANDOM)).build();

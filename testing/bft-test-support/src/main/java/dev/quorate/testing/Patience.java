@@ -37,7 +37,7 @@ public final class Patience {
         return Limits.defaults().with(Limit.CLIENT_TIMEOUT, (int) LIMIT.toMillis());
     }
 
-    /** The same for a test that expects the first view throughout: a slow primary is not replaced. */
+    /** Patient limits for a test that expects the first view throughout: a slow primary is not replaced. */
     public static Limits limitsWithoutViewChanges() {
         return limits().with(Limit.VIEW_TIMEOUT, Limit.VIEW_TIMEOUT.max());
     }

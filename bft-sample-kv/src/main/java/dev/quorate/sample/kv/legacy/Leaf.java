@@ -94,7 +94,7 @@ final class Leaf {
         return ENTRY_BYTES + key.length() + stored.value().length();
     }
 
-    /** The same until the leaf changes. */
+    /** This leaf's part of a snapshot, which stays the same until the leaf changes. */
     SnapshotPart part() {
         SnapshotPart written = part;
         if (written == null) {

@@ -63,7 +63,7 @@ public final class Json {
         }
     }
 
-    /** The same for a text. */
+    /** Parses a JSON text. */
     public static JsonNode read(String text) {
         try (JsonParser parser = MAPPER.createParser(text)) {
             JsonNode json = MAPPER.readTree(parser);

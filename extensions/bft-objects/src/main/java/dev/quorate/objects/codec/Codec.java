@@ -67,7 +67,10 @@ public interface Codec<T> extends Decoder<T> {
         return bytesOf(writing, Integer.MAX_VALUE - 1);
     }
 
-    /** The same, but cut off after one byte more than {@code most}, so that a value that is too long takes no more memory. */
+    /**
+     * The bytes that {@code writing} writes, but cut off after one byte more than {@code most}, so that a value that is too long
+     * takes no more memory.
+     */
     static byte[] bytesOf(Writing writing, int most) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(
@@ -105,7 +108,7 @@ public interface Codec<T> extends Decoder<T> {
         return decode(bytes, in -> new Source(in, true));
     }
 
-    /** The same from another kind of source. */
+    /** Decodes a value from another kind of source. */
     default T decode(byte[] bytes, Function<CodedInputStream, Source> source) {
         T value;
         try {

@@ -61,17 +61,17 @@ public final class Codecs {
         return new Codecs(List.of(), false).codec(type);
     }
 
-    /** The same for a class. */
+    /** The codec for a class. */
     public static <T> Codec<T> of(Class<T> type) {
         return cast(of((Type) type));
     }
 
-    /** The same for a field or a parameter, which may name converters. */
+    /** The codec for a field or a parameter, which may name converters. */
     public static Codec<Object> of(Type type, AnnotatedElement declaration) {
         return new Codecs(List.of(), false).codec(type, declaration);
     }
 
-    /** The same for the values of a stored collection, which are read as immutable ones. */
+    /** The codec for the values of a stored collection, which are read as immutable ones. */
     public static Codec<Object> ofImmutable(Type type, AnnotatedElement declaration) {
         Codec<Object> codec = new Codecs(List.of(), true).codec(type, declaration);
         if (declaration.isAnnotationPresent(ConvertedBy.class)) {

@@ -36,7 +36,10 @@ final class DrawingConstructors extends MethodVisitor {
         super(Opcodes.ASM9);
     }
 
-    /** The same at every replica that has the same code. */
+    /**
+     * Whether a record's constructor draws a random number or reads the clock. The answer is the same at every replica that has
+     * the same code.
+     */
     static boolean draws(Class<?> record) {
         return DRAWS.get(record);
     }

@@ -55,7 +55,7 @@ public final class Evolution {
         return (Decoder<T>) resolve(written, codec);
     }
 
-    /** The same for the elements of a container, or the entries of a map; {@code written} is the shape of the whole. */
+    /** A decoder for the elements of a container, or the entries of a map; {@code written} is the shape of the whole. */
     @SuppressWarnings("unchecked") // The same.
     public <E> Decoder<E> elements(Shape written, Codec<E> elements) {
         boolean isMap = elements instanceof EntryCodec;
@@ -87,7 +87,7 @@ public final class Evolution {
         return scalar(written, codec);
     }
 
-    /** The same as {@link #decoder}; empty if that is impossible. */
+    /** Tries to make a {@link #decoder}; empty if that is impossible. */
     Optional<Decoder<Object>> attempt(Shape written, Codec<Object> codec) {
         try {
             return Optional.of(decoder(written, codec));

@@ -105,7 +105,7 @@ public final class KeyCodec {
         return out.toByteArray();
     }
 
-    /** The same with the codec of the key's own class, which must not be generic. */
+    /** Encodes a key with the codec of the key's own class, which must not be generic. */
     public static byte[] encodeByClass(Object key) {
         return BY_CLASS.get(key instanceof Enum<?> constant ? constant.getDeclaringClass() : key.getClass())
                 .encode(key);

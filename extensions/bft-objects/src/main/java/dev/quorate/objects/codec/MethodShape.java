@@ -16,7 +16,7 @@ public record MethodShape(String name, List<Shape> parameters, Optional<Shape> r
         return new ShapeParser(text).method();
     }
 
-    /** The same without the constants of enums, as in a call. */
+    /** This shape without the constants of enums, as in a call. */
     public MethodShape withoutConstants() {
         return new MethodShape(
                 name, parameters.stream().map(Shape::withoutConstants).toList(), result.map(Shape::withoutConstants));

@@ -53,7 +53,7 @@ final class PlainConstructors {
         this.loader = loader;
     }
 
-    /** The same at every replica that has the same code. */
+    /** Whether a constructor may give defaults. The answer is the same at every replica that has the same code. */
     static boolean mayGiveDefaults(Constructor<?> constructor) {
         Class<?> type = constructor.getDeclaringClass();
         return constructor.isAnnotationPresent(Defaults.class)

@@ -88,7 +88,7 @@ public record Shape(Kind kind, String name, List<String> labels, List<Shape> par
         return codecs.stream().map(Shape::of).toList();
     }
 
-    /** The same without the constants of enums, as in {@link Codec#shape}. */
+    /** This shape without the constants of enums, as in {@link Codec#shape}. */
     public Shape withoutConstants() {
         return kind == Kind.ENUM
                 ? new Shape(Kind.SIMPLE, name, List.of(), List.of())

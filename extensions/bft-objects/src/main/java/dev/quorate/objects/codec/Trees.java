@@ -81,7 +81,7 @@ public final class Trees {
         empty.putAll(new Presorted<>(empty.comparator(), entries));
     }
 
-    /** The same for a set. */
+    /** Fills an empty set without comparing its elements. */
     static <E> void fill(SortedSet<E> empty, List<E> elements) {
         empty.addAll(new Listed<>(empty.comparator(), elements));
     }

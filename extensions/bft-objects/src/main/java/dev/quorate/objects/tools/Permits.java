@@ -60,7 +60,7 @@ public final class Permits {
     }
 
     /**
-     * The same, but waits for {@code wait} at most, and a quarter of a second for the last answer. Empty if no permit was free, or
+     * Acquires a permit, but waits for {@code wait} at most, and a quarter of a second for the last answer. Empty if no permit was free, or
      * the cluster did not answer in that time. With a wait of zero it asks once, and awaits the answer as any call does.
      */
     public Optional<Lease> tryAcquire(Duration lease, Duration wait) throws InterruptedException {
@@ -97,7 +97,10 @@ public final class Permits {
         return awaitHeldBy(holders -> condition.test(names(holders)), wait).map(Permits::names);
     }
 
-    /** The same for the {@linkplain #heldBy holders themselves}. */
+    /**
+     * Waits until the {@linkplain #heldBy holders} satisfy {@code condition}, and returns them; empty if they did not within
+     * {@code wait}.
+     */
     public Optional<List<Holder>> awaitHeldBy(Predicate<List<Holder>> condition, Duration wait)
             throws InterruptedException {
         long deadline = caller.waiter().deadline(wait);

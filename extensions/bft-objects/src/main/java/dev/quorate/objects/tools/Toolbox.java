@@ -54,7 +54,7 @@ public final class Toolbox {
         return service(ToolboxRules.forExistingCluster());
     }
 
-    /** The same with administrators, reserved names and quotas of your own. */
+    /** The Toolbox's service with administrators, reserved names and quotas of your own. */
     public static ObjectService service(ToolboxRules rules) {
         Move move = new Move(Objects.requireNonNull(rules, "rules"));
         return ObjectService.of(ToolboxCalls.class, move::newBook)

@@ -140,7 +140,7 @@ interface ToolboxCalls {
     @ReadOnly
     Quota usage() throws Refusal;
 
-    /** The same methods for a client, which must be able to stop waiting. */
+    /** The Toolbox's methods for a client, which must be able to stop waiting. */
     interface Later {
         CompletableFuture<Turn> ask(Use use, UUID ticket, Wish wish);
 

@@ -56,8 +56,8 @@ public final class ToolboxRules {
     }
 
     /**
-     * The same for a cluster that may have run the Toolbox of the epochs version. Until the first call of a present {@link Toolbox},
-     * the replicas also execute that release's calls, to which no rules apply.
+     * The default rules for a cluster that may have run the Toolbox of the epochs version. Until the first call of a present
+     * {@link Toolbox}, the replicas also execute that release's calls, to which no rules apply.
      */
     public static ToolboxRules forExistingCluster() {
         return new ToolboxRules(true, Set.of(), Map.of(), Quota.DEFAULT, Map.of());

@@ -59,7 +59,7 @@ public final class WorkQueue<T> {
         return poll(lease, Toolbox.FOREVER).orElseThrow();
     }
 
-    /** The same, but waits for {@code wait} at most, as {@link Permits#tryAcquire} does; empty if there was none. */
+    /** Takes the first item, but waits for {@code wait} at most, as {@link Permits#tryAcquire} does; empty if there was none. */
     public Optional<WorkItem<T>> poll(Duration lease, Duration wait) throws InterruptedException {
         long deadline = caller.waiter().deadline(wait);
         Duration left = wait;

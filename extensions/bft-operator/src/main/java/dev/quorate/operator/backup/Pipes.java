@@ -51,7 +51,7 @@ final class Pipes implements Closeable {
         return isPipe(file) ? new FileInputStream(file.toFile()) : Files.newInputStream(file);
     }
 
-    /** The same list with a copy in the place of each pipe. */
+    /** The given list with a copy in the place of each pipe. */
     List<Path> asFiles(List<Path> given) throws IOException {
         if (given.stream().filter(Pipes::isStandard).count() > 1) {
             throw CliException.mistake("standard input holds one backup: name - only once");

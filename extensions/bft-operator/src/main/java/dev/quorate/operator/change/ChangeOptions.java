@@ -149,7 +149,7 @@ class ChangeOptions {
         }
     }
 
-    /** The same for a change that was made and signed before. */
+    /** Carries out a change that was made and signed before. */
     ClusterConfig carryOut(CommandSpec spec, ChangeFile file) throws IOException, InterruptedException {
         SignedChange signed = file.read();
         try (BftClient client = key.connect(key.config(spec));

@@ -11,7 +11,7 @@ public final class SignaturesName {
 
     private SignaturesName() {}
 
-    /** The same name, if there is such a scheme, and it runs on this machine. */
+    /** Returns the name, if there is such a scheme, and it runs on this machine. */
     public static String require(String name) {
         try {
             SignatureScheme.named(name);

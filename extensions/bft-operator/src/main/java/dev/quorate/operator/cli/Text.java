@@ -26,7 +26,7 @@ public final class Text {
         return escape(text);
     }
 
-    /** The same for text. */
+    /** Escapes backslashes in a text, and whatever a terminal would act upon. */
     public static String escape(String text) {
         return escape(text, StandardCharsets.UTF_8, Character.MAX_CODE_POINT);
     }

@@ -87,7 +87,7 @@ public record UsigChoice(String provider, Map<String, String> settings) {
         return new UsigChoice(name, SOFTWARE.contains(name) ? Map.of(COUNTER, LOG) : Map.of());
     }
 
-    /** The same with further settings, which replace those of the same name. */
+    /** This choice with further settings, which replace those of the same name. */
     public UsigChoice with(Map<String, String> more) {
         Map<String, String> all = new TreeMap<>(settings);
         all.putAll(more);

@@ -18,7 +18,7 @@ public final class WrongAnswers {
         warn(command, client, client.cluster());
     }
 
-    /** The same after a change of the cluster, which may have given a replica's id to another one. */
+    /** Warns of wrong answers after a change of the cluster, which may have given a replica's id to another one. */
     public void warn(CommandSpec command, BftClient client, ClusterConfig before) {
         List<ReplicaId> faulty = client.contradicted();
         for (ReplicaInfo replica : before.replicas()) {

@@ -93,7 +93,7 @@ public record Enrolments(Path folder) {
         }
     }
 
-    /** The same for the USIGs that a change brings. */
+    /** Says what the settings mean for the USIGs that a change brings. */
     public void reportChange(CommandSpec spec, ClusterConfig inForce, ClusterConfig next) throws IOException {
         if (!inForce.usig().map(UsigChoice::of).equals(next.usig().map(UsigChoice::of))) {
             describe(spec, next);

@@ -64,7 +64,7 @@ public final class UsigOptions {
         });
     }
 
-    /** The same for a cluster that may have some already, which are all of one kind. */
+    /** The choice of USIGs for a cluster that may have some already, which are all of one kind. */
     public UsigChoice choiceIn(ClusterConfig config) {
         return name == null
                         && counter == null

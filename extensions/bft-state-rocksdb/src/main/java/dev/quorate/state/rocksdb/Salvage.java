@@ -52,7 +52,7 @@ final class Salvage implements AutoCloseable {
         return open(directory, directory.resolve("replay"), tuning);
     }
 
-    /** The same, but it writes only into {@code scratch}. */
+    /** Opens a damaged database, and writes only into {@code scratch}. */
     static Salvage open(Path directory, Path scratch, Tuning tuning) throws IOException {
         List<Path> files = Directories.list(directory, Directories.TABLE);
         Salvage salvage = new Salvage(tuning.lenientOptions());

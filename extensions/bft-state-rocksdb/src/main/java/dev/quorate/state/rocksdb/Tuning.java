@@ -31,7 +31,7 @@ final class Tuning implements AutoCloseable {
         return options(true);
     }
 
-    /** The same for reading a damaged database, whose WALs need not be complete. */
+    /** New options for reading a damaged database, whose WALs need not be complete. */
     Options lenientOptions() {
         return options(false).setParanoidChecks(false).setWalRecoveryMode(WALRecoveryMode.SkipAnyCorruptedRecords);
     }

@@ -18,7 +18,7 @@ record Budget(Settings settings, double left, long atMillis) {
 
     private static final double THOUSANDTHS = 1000;
 
-    /** The same budget at a later time. */
+    /** This budget at a later time. */
     Budget at(long millis) {
         return new Budget(settings, refilled(settings, left, millis - atMillis), millis);
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 final class Expectations {
     private Expectations() {}
 
-    /** The same counters for the same messages, and all verify. Certificates need not be the same bytes. */
+    /** Asserts the same counters for the same messages, and all verify. Certificates need not be the same bytes. */
     static void assertSame(UsigVerifier verifier, List<IssuedUi> again, List<IssuedUi> first) {
         assertThat(numbered(again)).isEqualTo(numbered(first));
         assertThat(again).allMatch(issued -> verifier.verify(issued.message(), issued.ui()));

@@ -98,12 +98,12 @@ public final class LocalCluster implements AutoCloseable {
         return create(prefix, Plan.of(protocol, replicas, clients, javaOptions));
     }
 
-    /** The same according to a plan. */
+    /** Makes the keys and the configuration according to a plan. */
     public static LocalCluster create(String prefix, Plan plan) throws IOException {
         return create(prefix, plan, FreePorts.find(plan.replicas));
     }
 
-    /** The same with a given port for each replica. */
+    /** Makes the keys and the configuration with a given port for each replica. */
     public static LocalCluster create(String prefix, Plan plan, List<Integer> ports) throws IOException {
         LocalCluster cluster = new LocalCluster(new KvFolder(Files.createTempDirectory(prefix)), plan);
         Runtime.getRuntime().addShutdownHook(cluster.interrupted);
@@ -153,7 +153,7 @@ public final class LocalCluster implements AutoCloseable {
         start(id, folder);
     }
 
-    /** The same from a folder of its own. */
+    /** Starts a replica from a folder of its own. */
     public void start(ReplicaId id, KvFolder own) throws IOException {
         ReplicaProcess replica = ReplicaProcess.start(plan.javaOptions, own, id, plan.durability, log(id));
         synchronized (replicas) {

@@ -68,7 +68,7 @@ public final class Connections {
                 + (failure.getCause() instanceof ConfigException refusals ? " (" + refusals.getMessage() + ")" : "");
     }
 
-    /** The same cluster, but a client that goes on trying for that long. */
+    /** The configuration for a client that goes on trying for that long. */
     public static ClusterConfig withTimeout(ClusterConfig config, Duration timeout) {
         Limit limit = Limit.CLIENT_TIMEOUT;
         int millis = (int) Math.max(limit.min(), Math.min(timeout.toMillis(), limit.max()));

@@ -49,7 +49,7 @@ public record KvFolder(Path path) {
         return create(path, UsigChoice.choices(protocol, UsigChoice.defaultFor(protocol)), ports, clients);
     }
 
-    /** The same for a cluster that differs from the usual one. */
+    /** Makes keys and a configuration for a cluster that differs from the usual one. */
     public static KvFolder create(Path path, Choices choices, List<Integer> ports, int clients) throws IOException {
         List<String> addresses = ports.stream().map(port -> HOST + ":" + port).toList();
         ClusterFolder.create(path, choices, addresses, clients).setVersions(Versions.newest(new KeyValueStore()));
