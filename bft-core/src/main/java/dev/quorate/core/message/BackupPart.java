@@ -50,9 +50,4 @@ public record BackupPart(ReplicaId replica, RequestId fetch, boolean isBusy, Byt
     public MessageType type() {
         return MessageType.BACKUP_PART;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

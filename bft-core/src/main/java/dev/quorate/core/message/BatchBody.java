@@ -9,9 +9,4 @@ public record BatchBody(ReplicaId replica, SequenceNumber sequenceNumber, Batch 
     public MessageType type() {
         return MessageType.BATCH_BODY;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

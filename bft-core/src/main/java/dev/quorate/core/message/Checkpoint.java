@@ -49,9 +49,4 @@ public record Checkpoint(
     public MessageType type() {
         return MessageType.CHECKPOINT;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

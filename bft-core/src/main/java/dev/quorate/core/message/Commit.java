@@ -12,9 +12,4 @@ public record Commit(ReplicaId replica, View view, SequenceNumber sequenceNumber
     public MessageType type() {
         return MessageType.COMMIT;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

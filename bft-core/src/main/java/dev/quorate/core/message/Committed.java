@@ -19,9 +19,4 @@ public record Committed(ReplicaId replica, SequenceNumber from, List<Digest> dig
     public MessageType type() {
         return MessageType.COMMITTED;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -39,9 +39,4 @@ public record Complaint(ClientId client, long lateMillis, long bytes, long callM
     public MessageType type() {
         return MessageType.COMPLAINT;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -49,9 +49,4 @@ public record CrossCheck(
     public MessageType type() {
         return MessageType.CROSS_CHECK;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

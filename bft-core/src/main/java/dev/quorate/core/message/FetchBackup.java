@@ -59,9 +59,4 @@ public record FetchBackup(RequestId id, Kind kind, SequenceNumber sequenceNumber
     public MessageType type() {
         return MessageType.FETCH_BACKUP;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

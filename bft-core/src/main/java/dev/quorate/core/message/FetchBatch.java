@@ -10,9 +10,4 @@ public record FetchBatch(ReplicaId replica, SequenceNumber sequenceNumber, Diges
     public MessageType type() {
         return MessageType.FETCH_BATCH;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -9,9 +9,4 @@ public record FetchCommitted(ReplicaId replica, SequenceNumber after) implements
     public MessageType type() {
         return MessageType.FETCH_COMMITTED;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

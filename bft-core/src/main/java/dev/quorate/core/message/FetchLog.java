@@ -8,9 +8,4 @@ public record FetchLog(ReplicaId replica, ReplicaId of, long from) implements Re
     public MessageType type() {
         return MessageType.FETCH_LOG;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

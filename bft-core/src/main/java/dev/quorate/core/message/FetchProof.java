@@ -24,9 +24,4 @@ public record FetchProof(RequestId id, ProofQuery query, SequenceNumber notBefor
     public MessageType type() {
         return MessageType.FETCH_PROOF;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

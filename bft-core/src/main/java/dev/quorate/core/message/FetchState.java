@@ -32,9 +32,4 @@ public record FetchState(ReplicaId replica, SequenceNumber sequenceNumber, int p
     public MessageType type() {
         return MessageType.FETCH_STATE;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -18,11 +18,6 @@ public record Handover(ReplicaId replica, StableCertificate certificate, Bytes c
     }
 
     @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
-
-    @Override
     public String toString() {
         return "HANDOVER at " + certificate.sequenceNumber();
     }

@@ -18,9 +18,4 @@ public record Inspect(ClientId client, long nonce, boolean figures) implements C
     public MessageType type() {
         return MessageType.INSPECT;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -19,9 +19,4 @@ public record Inspection(ReplicaId replica, long nonce, ReplicaStatus status, bo
     public MessageType type() {
         return MessageType.INSPECTION;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -14,9 +14,4 @@ public record MinAccept(ReplicaId replica, View view, Digest beginning) implemen
     public MessageType type() {
         return MessageType.MIN_ACCEPT;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

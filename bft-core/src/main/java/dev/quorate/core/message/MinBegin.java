@@ -19,9 +19,4 @@ public record MinBegin(ReplicaId replica, Beginning beginning, List<Signed<MinAc
     public MessageType type() {
         return MessageType.MIN_BEGIN;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -15,9 +15,4 @@ public record MinCommit(ReplicaId replica, MinPrepare prepare, UniqueIdentifier 
     public MessageType type() {
         return MessageType.MIN_COMMIT;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -21,9 +21,4 @@ public record MinNewView(ReplicaId replica, View view, SequenceNumber low, List<
     public MessageType type() {
         return MessageType.MIN_NEW_VIEW;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -15,9 +15,4 @@ public record MinPast(ReplicaId replica, Bytes said) implements ReplicaMessage {
     public MessageType type() {
         return MessageType.MIN_PAST;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -36,9 +36,4 @@ public record MinPrepare(
     public MessageType type() {
         return MessageType.MIN_PREPARE;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -12,9 +12,4 @@ public record MinStarts(ReplicaId replica, StableCertificate certificate) implem
     public MessageType type() {
         return MessageType.MIN_STARTS;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -27,9 +27,4 @@ public record MinStatus(
     public MessageType type() {
         return MessageType.MIN_STATUS;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -12,9 +12,4 @@ public record MinViewChange(ReplicaId replica, View view) implements ReplicaMess
     public MessageType type() {
         return MessageType.MIN_VIEW_CHANGE;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -24,9 +24,4 @@ public record NewView(
     public MessageType type() {
         return MessageType.NEW_VIEW;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -35,9 +35,4 @@ public record PrePrepare(
     public MessageType type() {
         return MessageType.PRE_PREPARE;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -12,9 +12,4 @@ public record Prepare(ReplicaId replica, View view, SequenceNumber sequenceNumbe
     public MessageType type() {
         return MessageType.PREPARE;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -23,9 +23,4 @@ public record ProofReply(ReplicaId replica, RequestId fetch, Result result) impl
     public MessageType type() {
         return MessageType.PROOF_REPLY;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -19,9 +19,4 @@ public record Read(RequestId id, Bytes operation) implements ClientMessage {
     public MessageType type() {
         return MessageType.READ;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

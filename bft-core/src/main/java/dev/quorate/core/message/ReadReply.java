@@ -15,9 +15,4 @@ public record ReadReply(ReplicaId replica, RequestId read, SequenceNumber stamp,
     public MessageType type() {
         return MessageType.READ_REPLY;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

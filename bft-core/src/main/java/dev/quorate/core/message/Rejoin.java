@@ -34,11 +34,6 @@ public record Rejoin(ReplicaId replica, long incarnation, long replaces, Bytes n
     }
 
     @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
-
-    @Override
     public String toString() {
         return "REJOIN of " + replica + ", incarnation " + incarnation;
     }

@@ -19,9 +19,4 @@ public record Reply(ReplicaId replica, View view, RequestId request, Answer answ
     public MessageType type() {
         return MessageType.REPLY;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -9,9 +9,4 @@ public record ReqCheckpoint(ReplicaId replica, SequenceNumber sequenceNumber) im
     public MessageType type() {
         return MessageType.REQ_CHECKPOINT;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

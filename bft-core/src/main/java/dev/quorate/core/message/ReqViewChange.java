@@ -12,9 +12,4 @@ public record ReqViewChange(ReplicaId replica, View view) implements ReplicaMess
     public MessageType type() {
         return MessageType.REQ_VIEW_CHANGE;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

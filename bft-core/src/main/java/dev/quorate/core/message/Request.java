@@ -64,9 +64,4 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
     public MessageType type() {
         return MessageType.REQUEST;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -15,9 +15,4 @@ public record Results(ReplicaId replica, SequenceNumber sequenceNumber, Digest d
     public MessageType type() {
         return MessageType.RESULTS;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

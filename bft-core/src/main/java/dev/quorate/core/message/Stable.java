@@ -8,9 +8,4 @@ public record Stable(ReplicaId replica, StableCertificate certificate) implement
     public MessageType type() {
         return MessageType.STABLE;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -31,9 +31,4 @@ public record StatePart(ReplicaId replica, SequenceNumber sequenceNumber, int pa
     public MessageType type() {
         return MessageType.STATE_PART;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -17,9 +17,4 @@ public record Status(ReplicaId replica, View view, boolean waiting, SequenceNumb
     public MessageType type() {
         return MessageType.STATUS;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -22,9 +22,4 @@ public record ViewChange(ReplicaId replica, View view, StableCertificate stable,
     public MessageType type() {
         return MessageType.VIEW_CHANGE;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

@@ -42,9 +42,4 @@ public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber afte
     public MessageType type() {
         return MessageType.WATCH;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

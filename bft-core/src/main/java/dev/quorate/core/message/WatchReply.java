@@ -69,9 +69,4 @@ public record WatchReply(ReplicaId replica, RequestId watch, Content content) im
     public MessageType type() {
         return MessageType.WATCH_REPLY;
     }
-
-    @Override
-    public <R> R accept(MessageVisitor<R> visitor) {
-        return visitor.visit(this);
-    }
 }

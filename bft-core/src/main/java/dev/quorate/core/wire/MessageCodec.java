@@ -3,7 +3,6 @@ package dev.quorate.core.wire;
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.RejectionReason;
@@ -27,7 +26,6 @@ import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
-import dev.quorate.core.message.MessageVisitor;
 import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
@@ -60,8 +58,6 @@ import java.util.Optional;
 final class MessageCodec {
     /** Room for computing with the numbers of a message without overflow, whatever a faulty sender wrote. */
     static final long MAX_NUMBER = 1L << 62;
-
-    private static final MessageVisitor<MessageLite> TO_PAYLOAD = new PayloadWriter();
 
     private MessageCodec() {}
 
@@ -105,7 +101,7 @@ final class MessageCodec {
     // --- payloads
 
     static Bytes encodePayload(Message message) {
-        return Bytes.wrap(message.accept(TO_PAYLOAD).toByteArray());
+        return Bytes.wrap(PayloadWriter.payloadOf(message).toByteArray());
     }
 
     /**

@@ -24,7 +24,7 @@ import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
-import dev.quorate.core.message.MessageVisitor;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinCommit;
@@ -58,9 +58,58 @@ import dev.quorate.crypto.Digest;
 import java.util.List;
 
 /** Messages to payloads. The sender is not part of a payload: the envelope has it, and the signature covers it. */
-final class PayloadWriter implements MessageVisitor<MessageLite> {
-    @Override
-    public MessageLite visit(Request request) {
+final class PayloadWriter {
+    private PayloadWriter() {}
+
+    static MessageLite payloadOf(Message message) {
+        return switch (message.type()) {
+            case REQUEST -> write((Request) message);
+            case PRE_PREPARE -> write((PrePrepare) message);
+            case PREPARE -> write((Prepare) message);
+            case COMMIT -> write((Commit) message);
+            case FETCH_PROOF -> ProofCodec.write((FetchProof) message);
+            case FETCH_BACKUP -> BackupCodec.write((FetchBackup) message);
+            case BACKUP_PART -> BackupCodec.write((BackupPart) message);
+            case PROOF_REPLY -> ProofCodec.write((ProofReply) message);
+            case WATCH -> WatchCodec.write((Watch) message);
+            case WATCH_REPLY -> WatchCodec.write((WatchReply) message);
+            case CHECKPOINT -> CertificateCodec.write((Checkpoint) message);
+            case STABLE -> CertificateCodec.write(((Stable) message).certificate());
+            case HANDOVER -> CertificateCodec.write((Handover) message);
+            case MIN_PREPARE -> MinCodec.write((MinPrepare) message);
+            case MIN_COMMIT -> MinCodec.write((MinCommit) message);
+            case MIN_VIEW_CHANGE -> MinCodec.write((MinViewChange) message);
+            case MIN_NEW_VIEW -> MinCodec.write((MinNewView) message);
+            case MIN_ACCEPT -> MinCodec.write((MinAccept) message);
+            case MIN_BEGIN -> MinCodec.write((MinBegin) message);
+            case MIN_STARTS -> CertificateCodec.write(((MinStarts) message).certificate());
+            case MIN_PAST -> MinCodec.write((MinPast) message);
+            case MIN_STATUS -> MinCodec.write((MinStatus) message);
+            case FETCH_LOG -> MinCodec.write((FetchLog) message);
+            case STATUS -> write((Status) message);
+            case REQ_VIEW_CHANGE -> write((ReqViewChange) message);
+            case REJOIN -> write((Rejoin) message);
+            case VIEW_CHANGE -> CertificateCodec.write((ViewChange) message);
+            case NEW_VIEW -> CertificateCodec.write((NewView) message);
+            case COMMITTED -> write((Committed) message);
+            case FETCH_COMMITTED -> write((FetchCommitted) message);
+            case RESULTS -> write((Results) message);
+            case REQ_CHECKPOINT -> write((ReqCheckpoint) message);
+            case FETCH_BATCH -> write((FetchBatch) message);
+            case FETCH_STATE -> write((FetchState) message);
+            case STATE_PART -> write((StatePart) message);
+            case BATCH_BODY -> write((BatchBody) message);
+            case REPLY -> write((Reply) message);
+            case READ -> write((Read) message);
+            case READ_REPLY -> write((ReadReply) message);
+            case COMPLAINT -> write((Complaint) message);
+            case CROSS_CHECK -> write((CrossCheck) message);
+            case INSPECT -> write((Inspect) message);
+            case INSPECTION -> write((Inspection) message);
+        };
+    }
+
+    private static MessageLite write(Request request) {
         return Wire.Request.newBuilder()
                 .setSession(request.id().session())
                 .setNumber(request.id().number())
@@ -69,18 +118,15 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(PrePrepare prePrepare) {
+    private static MessageLite write(PrePrepare prePrepare) {
         return vote(prePrepare.view(), prePrepare.sequenceNumber(), prePrepare.digest());
     }
 
-    @Override
-    public MessageLite visit(Prepare prepare) {
+    private static MessageLite write(Prepare prepare) {
         return vote(prepare.view(), prepare.sequenceNumber(), prepare.digest());
     }
 
-    @Override
-    public MessageLite visit(Commit commit) {
+    private static MessageLite write(Commit commit) {
         return vote(commit.view(), commit.sequenceNumber(), commit.digest());
     }
 
@@ -92,103 +138,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(FetchProof fetch) {
-        return ProofCodec.write(fetch);
-    }
-
-    @Override
-    public MessageLite visit(FetchBackup fetch) {
-        return BackupCodec.write(fetch);
-    }
-
-    @Override
-    public MessageLite visit(BackupPart part) {
-        return BackupCodec.write(part);
-    }
-
-    @Override
-    public MessageLite visit(ProofReply reply) {
-        return ProofCodec.write(reply);
-    }
-
-    @Override
-    public MessageLite visit(Watch watch) {
-        return WatchCodec.write(watch);
-    }
-
-    @Override
-    public MessageLite visit(WatchReply reply) {
-        return WatchCodec.write(reply);
-    }
-
-    @Override
-    public MessageLite visit(Checkpoint checkpoint) {
-        return CertificateCodec.write(checkpoint);
-    }
-
-    @Override
-    public MessageLite visit(Stable stable) {
-        return CertificateCodec.write(stable.certificate());
-    }
-
-    @Override
-    public MessageLite visit(Handover handover) {
-        return CertificateCodec.write(handover);
-    }
-
-    @Override
-    public MessageLite visit(MinPrepare prepare) {
-        return MinCodec.write(prepare);
-    }
-
-    @Override
-    public MessageLite visit(MinCommit commit) {
-        return MinCodec.write(commit);
-    }
-
-    @Override
-    public MessageLite visit(MinViewChange viewChange) {
-        return MinCodec.write(viewChange);
-    }
-
-    @Override
-    public MessageLite visit(MinNewView newView) {
-        return MinCodec.write(newView);
-    }
-
-    @Override
-    public MessageLite visit(MinAccept accept) {
-        return MinCodec.write(accept);
-    }
-
-    @Override
-    public MessageLite visit(MinBegin begin) {
-        return MinCodec.write(begin);
-    }
-
-    @Override
-    public MessageLite visit(MinStarts starts) {
-        return CertificateCodec.write(starts.certificate());
-    }
-
-    @Override
-    public MessageLite visit(MinPast past) {
-        return MinCodec.write(past);
-    }
-
-    @Override
-    public MessageLite visit(MinStatus status) {
-        return MinCodec.write(status);
-    }
-
-    @Override
-    public MessageLite visit(FetchLog fetchLog) {
-        return MinCodec.write(fetchLog);
-    }
-
-    @Override
-    public MessageLite visit(Status status) {
+    private static MessageLite write(Status status) {
         return Wire.Status.newBuilder()
                 .setView(status.view().number())
                 .setWaiting(status.waiting())
@@ -197,15 +147,13 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(ReqViewChange reqViewChange) {
+    private static MessageLite write(ReqViewChange reqViewChange) {
         return Wire.ReqViewChange.newBuilder()
                 .setView(reqViewChange.view().number())
                 .build();
     }
 
-    @Override
-    public MessageLite visit(Rejoin rejoin) {
+    private static MessageLite write(Rejoin rejoin) {
         return Wire.Rejoin.newBuilder()
                 .setIncarnation(rejoin.incarnation())
                 .setReplaces(rejoin.replaces())
@@ -214,56 +162,40 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(ViewChange viewChange) {
-        return CertificateCodec.write(viewChange);
-    }
-
-    @Override
-    public MessageLite visit(NewView newView) {
-        return CertificateCodec.write(newView);
-    }
-
-    @Override
-    public MessageLite visit(Committed committed) {
+    private static MessageLite write(Committed committed) {
         Wire.Committed.Builder wire =
                 Wire.Committed.newBuilder().setFrom(committed.from().value());
         committed.digests().forEach(digest -> wire.addDigests(MessageCodec.share(digest)));
         return wire.build();
     }
 
-    @Override
-    public MessageLite visit(FetchCommitted fetchCommitted) {
+    private static MessageLite write(FetchCommitted fetchCommitted) {
         return Wire.FetchCommitted.newBuilder()
                 .setAfter(fetchCommitted.after().value())
                 .build();
     }
 
-    @Override
-    public MessageLite visit(Results results) {
+    private static MessageLite write(Results results) {
         return Wire.Results.newBuilder()
                 .setSequenceNumber(results.sequenceNumber().value())
                 .setDigest(MessageCodec.share(results.digest()))
                 .build();
     }
 
-    @Override
-    public MessageLite visit(ReqCheckpoint reqCheckpoint) {
+    private static MessageLite write(ReqCheckpoint reqCheckpoint) {
         return Wire.ReqCheckpoint.newBuilder()
                 .setSequenceNumber(reqCheckpoint.sequenceNumber().value())
                 .build();
     }
 
-    @Override
-    public MessageLite visit(FetchBatch fetchBatch) {
+    private static MessageLite write(FetchBatch fetchBatch) {
         return Wire.FetchBatch.newBuilder()
                 .setSequenceNumber(fetchBatch.sequenceNumber().value())
                 .setDigest(MessageCodec.share(fetchBatch.digest()))
                 .build();
     }
 
-    @Override
-    public MessageLite visit(FetchState fetchState) {
+    private static MessageLite write(FetchState fetchState) {
         return Wire.FetchState.newBuilder()
                 .setSequenceNumber(fetchState.sequenceNumber().value())
                 .setPart(fetchState.part())
@@ -271,8 +203,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(StatePart statePart) {
+    private static MessageLite write(StatePart statePart) {
         return Wire.StatePart.newBuilder()
                 .setSequenceNumber(statePart.sequenceNumber().value())
                 .setPart(statePart.part())
@@ -281,16 +212,14 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(BatchBody batchBody) {
+    private static MessageLite write(BatchBody batchBody) {
         return Wire.BatchBody.newBuilder()
                 .setSequenceNumber(batchBody.sequenceNumber().value())
                 .setDigest(MessageCodec.share(batchBody.batch().digest()))
                 .build();
     }
 
-    @Override
-    public MessageLite visit(Reply reply) {
+    private static MessageLite write(Reply reply) {
         return Wire.Reply.newBuilder()
                 .setView(reply.view().number())
                 .setClient(reply.request().client().value())
@@ -302,8 +231,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(Read read) {
+    private static MessageLite write(Read read) {
         return Wire.Read.newBuilder()
                 .setSession(read.id().session())
                 .setNumber(read.id().number())
@@ -311,8 +239,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(ReadReply reply) {
+    private static MessageLite write(ReadReply reply) {
         return Wire.ReadReply.newBuilder()
                 .setClient(reply.read().client().value())
                 .setSession(reply.read().session())
@@ -324,8 +251,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(Complaint complaint) {
+    private static MessageLite write(Complaint complaint) {
         return Wire.Complaint.newBuilder()
                 .setLateMillis(complaint.lateMillis())
                 .setBytes(complaint.bytes())
@@ -334,8 +260,7 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(CrossCheck check) {
+    private static MessageLite write(CrossCheck check) {
         return Wire.CrossCheck.newBuilder()
                 .addAllDeclarations(check.declarations())
                 .setFirst(check.first().value())
@@ -346,16 +271,14 @@ final class PayloadWriter implements MessageVisitor<MessageLite> {
                 .build();
     }
 
-    @Override
-    public MessageLite visit(Inspect inspect) {
+    private static MessageLite write(Inspect inspect) {
         return Wire.Inspect.newBuilder()
                 .setNonce(inspect.nonce())
                 .setFigures(inspect.figures())
                 .build();
     }
 
-    @Override
-    public MessageLite visit(Inspection inspection) {
+    private static MessageLite write(Inspection inspection) {
         ReplicaStatus status = inspection.status();
         Wire.Inspection.Builder wire = Wire.Inspection.newBuilder()
                 .setNonce(inspection.nonce())

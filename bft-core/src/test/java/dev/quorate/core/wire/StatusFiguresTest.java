@@ -42,7 +42,7 @@ class StatusFiguresTest {
     @Test
     void aClientThatDidNotAskGetsNoFigures() {
         Inspection answer = new Inspection(new ReplicaId(2), 1, decode(KNOWN), false);
-        Wire.Inspection wire = (Wire.Inspection) new PayloadWriter().visit(answer);
+        Wire.Inspection wire = (Wire.Inspection) PayloadWriter.payloadOf(answer);
         assertThat(wire.getFiguresList()).isEmpty();
     }
 
