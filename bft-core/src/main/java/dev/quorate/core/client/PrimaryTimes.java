@@ -4,8 +4,10 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Complaint;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 
@@ -19,7 +21,7 @@ final class PrimaryTimes {
 
     private record Figure(long mean, long at) {}
 
-    /** The oldest first. */
+    /** One for each replica at most, the oldest first. */
     private final Map<ReplicaId, Figure> earlier = new LinkedHashMap<>();
 
     private int f;
@@ -27,10 +29,10 @@ final class PrimaryTimes {
     private long expiry;
 
     private ReplicaId primary;
-    private LongSummaryStatistics underPrimary = new LongSummaryStatistics();
+
     private LongSummaryStatistics sinceReview = new LongSummaryStatistics();
-    /** The mean time of a call at each of the last reviews. */
-    private final Deque<Long> means = new ArrayDeque<>();
+    /** The calls of the last reviews that had any. */
+    private final Deque<LongSummaryStatistics> reviews = new ArrayDeque<>();
 
     /** The figures outlast the epoch, because a faulty replica can end that. */
     void configure(ClusterConfig config) {
@@ -42,46 +44,51 @@ final class PrimaryTimes {
         if (!under.equals(primary)) {
             changeTo(under, now);
         }
-        underPrimary.accept(latency);
+
         sinceReview.accept(latency);
     }
 
     private void changeTo(ReplicaId next, long now) {
-        if (means.size() == REVIEWS) {
-            earlier.put(primary, new Figure((long) underPrimary.getAverage(), now));
-        }
-        earlier.remove(next);
-        while (earlier.size() > f) {
-            earlier.remove(earlier.keySet().iterator().next());
+        if (usual() > 0) {
+            earlier.remove(primary);
+            earlier.put(primary, new Figure(usual(), now));
         }
         primary = next;
-        underPrimary = new LongSummaryStatistics();
         sinceReview = new LongSummaryStatistics();
-        means.clear();
+        reviews.clear();
     }
 
     void onReview() {
         if (sinceReview.getCount() > 0) {
-            means.add((long) sinceReview.getAverage());
+            reviews.add(sinceReview);
             sinceReview = new LongSummaryStatistics();
         }
-        if (means.size() > REVIEWS) {
-            means.remove();
+        if (reviews.size() > REVIEWS) {
+            reviews.remove();
         }
     }
 
-    /** The time of a call that all recent reviews but one have reached, so that a pause does not count; 0 if there is nothing to compare. */
+    /** The mean time of a recent call, without the slowest review, so that one pause does not count; 0 if there is nothing to compare. */
     long usual() {
-        return means.size() < REVIEWS || expiry == 0
-                ? 0
-                : means.stream().sorted().toList().get(1);
+        LongSummaryStatistics calls = new LongSummaryStatistics();
+        if (reviews.size() == REVIEWS && expiry > 0) {
+            reviews.stream()
+                    .sorted(Comparator.comparingDouble(LongSummaryStatistics::getAverage))
+                    .limit(REVIEWS - 1)
+                    .forEach(calls::combine);
+        }
+        return (long) calls.getAverage();
     }
 
-    /** The lowest mean of the last {@code f} primaries; 0 unless so many were measured lately. */
+    /** The lowest figure of the last {@code f} other primaries; 0 unless so many were measured lately. */
     long best(long now) {
         earlier.values().removeIf(figure -> now - figure.at() > expiry);
-        return earlier.size() < f
+        List<Long> others = earlier.keySet().stream()
+                .filter(other -> !other.equals(primary))
+                .map(other -> earlier.get(other).mean())
+                .toList();
+        return others.size() < f
                 ? 0
-                : earlier.values().stream().mapToLong(Figure::mean).min().orElse(0);
+                : others.stream().skip(others.size() - f).min(Long::compare).orElse(0L);
     }
 }

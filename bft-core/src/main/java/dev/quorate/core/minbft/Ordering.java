@@ -112,18 +112,17 @@ final class Ordering implements Proposer.Ordering {
         if (streams.all().stream().anyMatch(stream -> stream.capacity.isOverfull())) {
             return;
         }
+        boolean areShort = streams.all().stream().noneMatch(streams::isLong);
         for (SequenceNumber at = proposed(beginning.view()).next();
-                !at.isAfter(beginning.high()) && maySkip(at);
+                !at.isAfter(beginning.high()) && (!at.isAfter(parts.window.low()) || (areShort && isCommitted(at)));
                 at = proposed.next()) {
             proposed = parts.window.endOf(at, beginning.demanded(at));
             proposedIn = beginning.view();
         }
     }
 
-    private boolean maySkip(SequenceNumber at) {
-        return !at.isAfter(parts.window.low())
-                || (log.find(at).flatMap(MinBftSlot::committedBatch).isPresent()
-                        && streams.all().stream().noneMatch(streams::isLong));
+    private boolean isCommitted(SequenceNumber at) {
+        return log.find(at).flatMap(MinBftSlot::committedBatch).isPresent();
     }
 
     /** The last position that this replica proposed or passed over as the primary of {@code view}, or the one before the view's first. */

@@ -45,8 +45,9 @@ final class Stream {
     private long start = 1;
     private long next = 1;
     private long paddingBytes;
-    /** The counter of the last VIEW-CHANGE that counts. */
-    private long leftAt;
+    private SequenceNumber highestVote = SequenceNumber.ZERO;
+    /** The first message of the {@link #shownView}, without its batch. */
+    Optional<Verified<? extends ReplicaMessage>> ofShownView = Optional.empty();
     /** The last VIEW-CHANGE before the start. */
     private Optional<StreamPosition.Left> leftBeforeStart = Optional.empty();
 
@@ -172,7 +173,9 @@ final class Stream {
 
         if (counts) {
             sender.note(first.getValue().message(), first.getKey(), beginning);
-            leftAt = leftBy(first.getValue()).isPresent() ? first.getKey() : leftAt;
+            highestVote = MinMessages.positionOf(first.getValue().message())
+                    .filter(at -> at.isAfter(highestVote))
+                    .orElse(highestVote);
         } else {
             idle.add(first.getKey());
         }
@@ -184,9 +187,22 @@ final class Stream {
         return paddingBytes;
     }
 
-    /** The VIEW-CHANGE with which the sender went to its present view, unless that lies before the start. */
-    Optional<Verified<? extends ReplicaMessage>> lastViewChange() {
-        return Optional.ofNullable(log.get(leftAt));
+    SequenceNumber highestVote() {
+        return highestVote;
+    }
+
+    /** The bytes of the batches that the sender has proposed above a position. */
+    long bytesProposedAfter(SequenceNumber at) {
+        return log.values().stream()
+                .filter(said -> said.message() instanceof MinPrepare prepare
+                        && prepare.sequenceNumber().isAfter(at))
+                .mapToLong(said -> said.envelope().body().length())
+                .sum();
+    }
+
+    /** The highest view of any message whose turn has come, even if it waits or does not count. */
+    View shownView() {
+        return ofShownView.map(said -> MinMessages.viewOf(said.message())).orElse(View.ZERO);
     }
 
     /** The votes that count, for positions above {@code low}. */

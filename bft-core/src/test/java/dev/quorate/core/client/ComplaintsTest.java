@@ -212,4 +212,46 @@ class ComplaintsTest {
                 .extracting(Complaint::lateMillis, Complaint::callMillis, Complaint::earlierMillis)
                 .containsExactly(25L, 45L, 10L);
     }
+
+    /** Each stall spans two reviews, of which the first sees only quick calls. */
+    @Test
+    void aPrimaryThatStallsBetweenBurstsIsCompared() {
+        client = ClientSteps.thatCompares();
+        calls(97, 1);
+        for (int burst = 0; burst < 20; burst++) {
+            calls(6, 1);
+            call(1, "a", 194);
+        }
+
+        assertThat(complaints).as("7 calls in the time of 200").isNotEmpty();
+    }
+
+    @Test
+    void disksThatSlowDownForGoodCostOnePrimaryAtMost() {
+        client = ClientSteps.thatCompares();
+        calls(1000, 5);
+        calls(20, 40);
+        view = 1;
+        calls(10, 40);
+        complaints.clear();
+        calls(30, 40);
+
+        assertThat(complaints).isEmpty();
+    }
+
+    @Test
+    void aShortInterruptionDoesNotEraseThePredecessor() {
+        client = ClientSteps.thatCompares();
+        calls(100, 6);
+        view = 1;
+        calls(30, 45);
+        view = 2;
+        calls(5, 45);
+        view = 5;
+        call(1, "a", 160); // Its probe reveals the view.
+        complaints.clear();
+        calls(30, 45);
+
+        assertThat(complaints.get(complaints.size() - 1).earlierMillis()).isPositive();
+    }
 }

@@ -58,12 +58,14 @@ final class PaddingStepsTest extends Solo {
     }
 
     @Test
-    void theViewChangeOfALongStreamIsPassedOnUntilTheViewBegins() {
+    void whoHasLeftIsShownToTheOthersUntilTheyFollow() {
         start(1, 3);
         leavesAfterPadding(600);
-        assertThat(ticks(1).sent(MinViewChange.class)).containsExactly(new MinViewChange(id(0), new View(1)));
+        assertThat(ticks(1).sent(MinViewChange.class))
+                .extracting(MinViewChange::replica)
+                .containsExactly(id(0), id(1));
 
-        on(viewChange(2, 1), begun(beginning(1, 0), 0, 2));
+        on(viewChange(2, 1));
         assertThat(ticks(1).sent(MinViewChange.class)).isEmpty();
     }
 

@@ -270,9 +270,9 @@ final class CheckpointOnDemandTest {
         "10, 20, false, true",
         "20, 40, false, true",
         "45, 90, false, true",
-        "45, 5, false, false",
+        "45, 40, false, false",
         "20, 40, true, true",
-        "45, 5, true, false"
+        "45, 40, true, false"
     })
     void afterASlowSnapshotCallsHaveTheServiceForTwiceAsLong(
             int snapshotTicks, int restTicks, boolean stops, boolean clientsCall) {

@@ -66,7 +66,9 @@ final class CheckpointPolicy {
 
     private long ticksToRest;
     private long ticksToNextStop;
-    /** For how many more ticks a bulk client may be late because a correct primary has held it back. */
+    /** For how long this replica would have held bulk clients back, and for how many more ticks that excuses the primary. */
+    private long heldTicks;
+
     private long ticksToExcuse;
     /** Whether the primary has padded towards the epoch's end in this status interval. */
     private boolean hasPadded;
@@ -154,9 +156,9 @@ final class CheckpointPolicy {
 
     // --- backups
 
-    /** Whether a correct primary may have held this client back. */
-    boolean excuses(ClientId client) {
-        return ticksToExcuse > 0 && calls.isBulk(client);
+    /** For how many ticks a correct primary may lately have held this client back. */
+    long heldTicks(ClientId client) {
+        return calls.isBulk(client) ? heldTicks : 0;
     }
 
     /** The checkpoint that clients have waited for longer than a primary may rest; 0 if there is none. */
@@ -180,13 +182,15 @@ final class CheckpointPolicy {
         hasPadded = false;
         ticksToNextStop = Math.max(0, ticksToNextStop - 1);
         ticksToRest = upTo.isAfter(window.low()) ? restTicks : Math.max(0, ticksToRest - 1);
-        // The call that was held back may also have to wait for the next snapshot.
-        ticksToExcuse = Math.max(ticksToExcuse - 1, 2 * coolDown.mostTicks());
+        // A call that is held back also waits for the snapshots before and after the cool-down.
+        long held = calls.hasSmallCallers() ? 2 * coolDown.ticks() : 0;
+        ticksToExcuse = Math.max(ticksToExcuse - 1, held);
+        heldTicks = ticksToExcuse == 0 ? 0 : Math.max(heldTicks, held);
         if (execution.executed().equals(execution.scheduled()) && !execution.waitsForStable()) {
             calls.onIdleTick();
         }
         // A backup cannot tell which checkpoints the primary rests after, so it allows for that after each.
-        boolean isOver = !coolDown.isComing(execution.scheduled().next()) && coolDown.mostTicks() == 0;
+        boolean isOver = !coolDown.isUnstable(execution.scheduled().next()) && coolDown.mostTicks() == 0;
         awaitedTicks = isOver && wanted().equals(awaited) ? awaitedTicks + 1 : 0;
         awaited = wanted();
     }

@@ -22,6 +22,8 @@ final class CoolDown {
 
     /** For how many ticks the service has had a later checkpoint than the stable one. */
     private long unstableTicks;
+
+    private long lagTicks;
     /** What is left: here, and at most at any correct primary. */
     private long ticks;
 
@@ -34,21 +36,22 @@ final class CoolDown {
         this.longestTicks = limits.get(Limit.CLIENT_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL);
     }
 
-    /** A status interval has passed. */
-    void onTick() {
+    /** A status interval has passed, and the service has recently taken {@code lag} ticks for a batch. */
+    void onTick(long lag) {
+        lagTicks = lag;
         ticks = Math.max(0, ticks - 1);
         mostTicks = Math.max(0, mostTicks - 1);
-        unstableTicks += isComing(execution.scheduled().next()) ? 1 : 0;
+        unstableTicks += isUnstable(execution.scheduled().next()) ? 1 : 0;
     }
 
-    /** A checkpoint has become stable, and the service has recently taken {@code lagTicks} for a batch. */
-    void onStable(long lagTicks) {
-        inherit(carryover(lagTicks));
+    /** A checkpoint has become stable. */
+    void onStable() {
+        inherit(carryover());
         unstableTicks = 0;
     }
 
     /** The cool-down that follows if the present checkpoint is over now. */
-    Carryover.CoolDown carryover(long lagTicks) {
+    Carryover.CoolDown carryover() {
         long most = 2 * Math.min(unstableTicks, longestTicks);
         return new Carryover.CoolDown(Math.max(ticks, Math.min(2 * lagTicks, most)), Math.max(mostTicks, most));
     }
@@ -63,9 +66,19 @@ final class CoolDown {
     }
 
     /** Whether the checkpoint below a position is not stable yet. */
-    boolean isComing(SequenceNumber at) {
+    boolean isUnstable(SequenceNumber at) {
 
         return window.checkpointBelow(at).isAfter(window.low());
+    }
+
+    /** Whether the checkpoint below a position may still hold up the service, or has done so and is not stable yet. */
+    boolean isComing(SequenceNumber at) {
+        return isUnstable(at)
+                && (!execution.executed().isAfter(window.checkpointBelow(at)) || unstableTicks < 3 * lagTicks);
+    }
+
+    long ticks() {
+        return ticks;
     }
 
     /** For how many more ticks it may run at a correct primary. */

@@ -143,7 +143,7 @@ public final class Departure {
                                 next.usig().isPresent() ? timing.uiMillis() : 0,
                                 Optional.empty()),
                 parts.judge.carryover(),
-                parts.coolDown.carryover(parts.judge.lagTicks()),
+                parts.coolDown.carryover(),
                 parts.stateTransfer.fetched());
     }
 

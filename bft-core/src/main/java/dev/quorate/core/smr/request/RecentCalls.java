@@ -23,6 +23,8 @@ public final class RecentCalls {
     private final long leastBulkBytes;
     /** Below the view timeout: a primary that waits for calls must not seem silent. */
     private final long quietTicks;
+    /** Two fifths of the clients' timeout, which leaves a proof the time for its own snapshot. */
+    private final long idleTicks;
 
     /** The bytes of each client in this section, and in the one before. */
     private final Map<ClientId, long[]> bytes = new TreeMap<>();
@@ -35,6 +37,7 @@ public final class RecentCalls {
     public RecentCalls(Limits limits) {
         sectionPositions = limits.sectionPositions();
         leastBulkBytes = limits.sectionBytes() / PARTS_OF_SECTION;
+        idleTicks = 2L * limits.get(Limit.CLIENT_TIMEOUT) / 5 / limits.get(Limit.STATUS_INTERVAL);
         quietTicks = Math.max(1, limits.get(Limit.VIEW_TIMEOUT) / 2 / limits.get(Limit.STATUS_INTERVAL));
     }
 
@@ -72,7 +75,7 @@ public final class RecentCalls {
     }
 
     public boolean hasCallers() {
-        return ticksSinceCall < quietTicks;
+        return ticksSinceCall < idleTicks;
     }
 
     /** Whether other clients call than the bulk clients. */

@@ -4,6 +4,8 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.Recent;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * How long this replica's own service has recently taken to finish a batch, including the wait for earlier ones. No other primary
@@ -20,12 +22,15 @@ final class ServiceLag {
     /** For comparisons, which status intervals are too coarse for: when each unfinished position was given, by the wall clock. */
     private final Deque<Long> givenMillis = new ArrayDeque<>();
 
-    private final Recent longestMillis;
+    /** The longest lag in each recent status interval in which something was finished, by tick. */
+    private final NavigableMap<Long, Long> recentMillis = new TreeMap<>();
+
+    private final long memoryTicks;
 
     /** @param memoryTicks for how many status intervals a lag is remembered at least */
     ServiceLag(long memoryTicks) {
         longest = Recent.highest(memoryTicks);
-        longestMillis = Recent.highest(memoryTicks);
+        this.memoryTicks = memoryTicks;
     }
 
     void inherit(long lagTicks) {
@@ -38,18 +43,23 @@ final class ServiceLag {
 
     void onFinished(long nowMillis) {
         if (!givenMillis.isEmpty()) {
-            longestMillis.add(Math.max(0, nowMillis - givenMillis.remove()), tick);
+            recentMillis.merge(tick, Math.max(0, nowMillis - givenMillis.remove()), Math::max);
         }
     }
 
-    /** The longest recent lag, in milliseconds, rounded up. */
+    /** The usual lag in milliseconds, rounded up. The longest one would let a single snapshot excuse every call. */
     long millis() {
-        return 1 + longestMillis.value(tick).orElse(0);
+        return 1
+                + (long) recentMillis.values().stream()
+                        .mapToLong(Long::longValue)
+                        .average()
+                        .orElse(0);
     }
 
     /** A status interval has passed. The service was given everything up to {@code given}, and is done up to {@code finished}. */
     void onTick(SequenceNumber given, SequenceNumber finished) {
         tick++;
+        recentMillis.headMap(tick - memoryTicks).clear();
         if (!given.isAfter(finished)) {
             givenMillis.clear(); // A service with a damaged map has dropped its batches.
         }

@@ -19,11 +19,13 @@ class CheckpointPolicyTest extends TestParts {
 
     private final CheckpointPolicy policy = parts.checkpointPolicy;
 
+    private long lagTicks = 10;
+
     CheckpointPolicyTest() {
         executeUpTo(4);
         serve(10);
         stable(4);
-        parts.coolDown.onStable(10);
+        parts.coolDown.onStable();
     }
 
     private void call(ClientId client, int bytes) {
@@ -31,7 +33,7 @@ class CheckpointPolicyTest extends TestParts {
     }
 
     private void tick() {
-        parts.coolDown.onTick();
+        parts.coolDown.onTick(lagTicks);
         policy.onTick();
     }
 
@@ -57,12 +59,19 @@ class CheckpointPolicyTest extends TestParts {
         assertThat(grants(reason)).isTrue();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"CLIENT", "STOP"})
-    void whoeverHasADeadlineDoesNotWaitInAnIdleCluster(CheckpointPolicy.Reason reason) {
-        repeat(4, this::tick);
+    @Test
+    void aStateThatIsWrittenInTheBackgroundHoldsNobodyBackAndExcusesNothing() {
+        lagTicks = 0;
+        serve(3 * COOL_DOWN);
+        executeUpTo(9);
+        call(BULK, 2 << 20);
+        serve(20);
+        assertThat(policy.holdsBack(BULK, seq(10))).isFalse();
 
-        assertThat(grants(reason)).isTrue();
+        stable(8);
+        parts.coolDown.onStable();
+        serve(1);
+        assertThat(policy.heldTicks(BULK)).isZero();
     }
 
     @Test
@@ -76,9 +85,9 @@ class CheckpointPolicyTest extends TestParts {
         assertThat(policy.holdsBack(BULK, seq(9)))
                 .as("behind the next checkpoint")
                 .isTrue();
-        assertThat(policy.excuses(BULK)).isTrue();
+        assertThat(policy.heldTicks(BULK)).isBetween(38L, 40L);
         serve(COOL_DOWN);
-        assertThat(policy.excuses(BULK)).isFalse();
+        assertThat(policy.heldTicks(BULK)).isZero();
     }
 
     @Test

@@ -398,4 +398,15 @@ class SynchronizerStepsTest extends TestParts {
 
         assertThat(suspects().of(Effect.StartTimer.class)).hasSize(1);
     }
+
+    @Test
+    void batchesThatAreExecutedBetweenViewsMakeNobodyQuick() {
+        parts.synchronizer.inherit(new Carryover.Timing(1, 0, Optional.empty()));
+        repeat(32, parts.synchronizer::onProgress);
+        parts.synchronizer.onPeerView(id(2), new View(2));
+        parts.synchronizer.onPeerView(id(3), new View(2));
+        repeat(32, parts.synchronizer::onProgress);
+
+        assertThat(parts.synchronizer.timing().doublings()).isEqualTo(1);
+    }
 }
