@@ -241,6 +241,12 @@ public final class Scenario {
                 former.get(former.size() - 1));
     }
 
+    /** Before a replica starts: its USIG has so many UIs left, and gains as many in a second. */
+    void limitUis(int replica, int uis) {
+        world.usigs().block(new ReplicaId(replica));
+        world.usigs().budget(new ReplicaId(replica)).limit(uis, world::now);
+    }
+
     /** A replica that runs by itself. */
     public SimReplica replica(int replica) {
         SimReplica found = replicas.get(replica);

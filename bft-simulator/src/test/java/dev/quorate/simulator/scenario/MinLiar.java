@@ -17,6 +17,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Signed;
+import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +62,13 @@ final class MinLiar {
     /** These hear all that it has said so far. */
     void tell(int... to) {
         said.forEach(message -> self.send(message, to));
+    }
+
+    /** Certifies messages that only take up counters: proposals of view 0 at position 0, which is always settled. */
+    void pad(int messages) {
+        for (int i = 0; i < messages; i++) {
+            propose(0, 0, Batches.nullBatch());
+        }
     }
 
     /** Has a replica leave for a view, as soon as that wants to, too. */
