@@ -1,5 +1,6 @@
 package dev.quorate.simulator;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
@@ -11,6 +12,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.fault.SlowdownRuns;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
@@ -50,6 +52,7 @@ final class Run {
     private final Set<Capability> capabilities;
     private final FaultInjector injector;
     private final Optional<Backups> backups;
+    private final Tenures tenures;
 
     /** How many results correct clients have accepted since the last round began. */
     private int results;
@@ -65,6 +68,8 @@ final class Run {
         this.injector = new FaultInjector(world, cluster.everybody(), cluster::replica, cluster::setClock);
         this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
         world.observe(new WaitingClients(world, plan, cluster, injector::calmSinceNanos, this::complain)::observe);
+        this.tenures = new Tenures(world, plan, cluster, injector::calmSinceNanos, this::complain);
+        world.observe(tenures::observe);
         world.observe(this::observe);
     }
 
@@ -127,6 +132,7 @@ final class Run {
         runUntil(world.now() + CATCH_UP_NANOS, () -> core().stream().anyMatch(this::isBack));
         sampleAll();
         world.finish();
+        tenures.stop();
         // The other checkers have judged the end first, because they want to see all correct replicas up.
         if (probesHealth
                 && world.violation().isEmpty()
@@ -152,6 +158,9 @@ final class Run {
      */
     private boolean withstandsStrategies(long patience) {
         if (plan.hasSlowdowns()) {
+            if (SlowdownRuns.playsForTime(world.seed()) && !outlastsAllTenures(patience)) {
+                return false;
+            }
             cluster.stopLiars();
             startLastRound(1); // The others must be able to go on with whatever the liars have left behind.
         } else {
@@ -159,6 +168,20 @@ final class Run {
             cluster.stopLiars();
         }
         return clientsFinish(patience);
+    }
+
+    /** Clients keep calling until each replica could have been the primary, and the first one again. Returns whether the calls finish. */
+    private boolean outlastsAllTenures(long patience) {
+        long timeout = plan.limits().period(Limit.VIEW_TIMEOUT).toNanos();
+        while (world.now() < (plan.replicas() + 2) * Tenures.TIMEOUTS * timeout
+                && world.violation().isEmpty()) {
+            startLastRound(1);
+            runUntil(world.now() + timeout / 4);
+            if (!clientsFinish(patience)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The time starts again if the operator has made another change meanwhile: a replica may have joined just now. */

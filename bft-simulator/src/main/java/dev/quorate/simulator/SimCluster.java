@@ -17,6 +17,7 @@ import dev.quorate.simulator.byzantine.HalfBelieved;
 import dev.quorate.simulator.byzantine.Loot;
 import dev.quorate.simulator.byzantine.LyingOutboxes;
 import dev.quorate.simulator.byzantine.ProposeMuch;
+import dev.quorate.simulator.byzantine.Spells;
 import dev.quorate.simulator.byzantine.StaleProofs;
 import dev.quorate.simulator.byzantine.StaleReads;
 import dev.quorate.simulator.byzantine.Twins;
@@ -26,6 +27,7 @@ import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.fault.SlowdownRuns;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Ending;
 import dev.quorate.simulator.node.Outbox;
@@ -331,7 +333,9 @@ final class SimCluster implements Operator.Machines {
         List<Behaviour> behaviours = new ArrayList<>();
         for (ByzantineKind kind : kinds) {
             world.coverage().count("byzantine replica: " + kind);
-            behaviours.add(kind.create(world.seed().stream("byzantine: " + kind, id.value())));
+            Randomness own = world.seed().stream("byzantine: " + kind, id.value());
+            Behaviour behaviour = kind.create(own);
+            behaviours.add(playsForTime() ? Spells.draw(own, plan.limits()).of(behaviour) : behaviour);
         }
         if (plan.fastReads()) {
             // Not one of the kinds that a seed draws from: those runs would become others.
@@ -353,6 +357,10 @@ final class SimCluster implements Operator.Machines {
                 config -> new Adversary(config, id, keyring.in(config, identity), world.usigs(), loot, random),
                 behaviours,
                 !plan.hasStrategies());
+    }
+
+    private boolean playsForTime() {
+        return plan.hasSlowdowns() && SlowdownRuns.playsForTime(world.seed());
     }
 
     private void addTwins(ReplicaId id) {
@@ -394,7 +402,9 @@ final class SimCluster implements Operator.Machines {
                 loot,
                 victim,
                 LyingOutboxes.IDLE_NANOS);
-        if (plan.hasSlowdowns()) {
+        if (playsForTime()) {
+            client.playForTime();
+        } else if (plan.hasSlowdowns()) {
             client.adopt(ClientStrategy.COMPLAINS);
         } else if (plan.hasStrategies()) {
             client.adoptStrategy();

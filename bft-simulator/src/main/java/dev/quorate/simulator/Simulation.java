@@ -307,6 +307,7 @@ public final class Simulation {
         if (!mild && isCommand) {
             Versions first = firstVersions(new Seed(seed));
             plan = Budgets.addForCalls(new Seed(seed), Mismatches.add(new Seed(seed), plan, first), first);
+            plan = ExtraFaults.varyTrials(new Seed(seed), plan, first);
         }
         if (!mild && (isCommand || application.isPresent())) {
             plan = Absences.add(new Seed(seed), Budgets.addForUsigs(new Seed(seed), plan));

@@ -33,7 +33,6 @@ import java.util.function.LongSupplier;
  * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it. docs/invariants.md derives the bound.
  */
 final class WaitingClients {
-    private static final int TIMEOUTS_IN_TENURE = 3;
 
     /** A client allows half a retry for a call, forgives two more, and reviews its calls once in a retry. */
     private static final int RETRIES_TO_COMPLAIN = 4;
@@ -159,7 +158,7 @@ final class WaitingClients {
         long timeout = cluster.correctReplicas().stream()
                 .mapToLong(replica -> 2 * replica.viewTimeout().toNanos())
                 .reduce(configured, Math::max);
-        long tenure = TIMEOUTS_IN_TENURE * timeout;
+        long tenure = Tenures.TIMEOUTS * timeout;
         long inFlight = heaviestBytes * limits.get(Limit.REQUESTS_PER_SESSION);
         long halfRetries = 2 * RETRIES_TO_COMPLAIN + inFlight / BYTES_PER_HALF_RETRY;
         long complaint = halfRetries * limits.period(Limit.CLIENT_RETRY).toNanos() / 2;
@@ -180,6 +179,7 @@ final class WaitingClients {
         NodeTiming timing = plan.timing();
         return limits.get(Limit.WINDOW) * (timing.maxExecutionNanos() + timing.maxSyncNanos())
                 + timing.maxSnapshotNanos()
+                + timing.extraSnapshotNanos()
                 + plan.stateParts() * timing.maxSyncNanos();
     }
 }

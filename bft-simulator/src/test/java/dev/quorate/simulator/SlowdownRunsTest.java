@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.byzantine.ByzantineKind;
@@ -11,6 +12,10 @@ import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.fault.SlowdownRuns;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.situation.Situation;
+import dev.quorate.testing.FirstCasesInGate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -126,6 +131,31 @@ final class SlowdownRunsTest {
                 .contains("makes-valid");
     }
 
+    /** Each of these fails if its rule is taken out: the last one by {@code bounded-store}, the others by {@code keeps-tenure}. */
+    @ParameterizedTest(name = "{4}")
+    @CsvSource({
+        "MINBFT, 881, PADS_BEFORE_VIEW_CHANGE, TENURE_KEPT, a new primary does not name a padded stream",
+        "PBFT, 393, REJOINS, TENURE_SPANS_SLOW_END, nobody is blamed for the time of the last state of an epoch",
+        "MINBFT, 506, REPLAYS_BEGINS, TENURE_KEPT, an old BEGIN is taken only if a stream waits for it"
+    })
+    @FirstCasesInGate
+    void liarsPlayForTimeInVain(Protocol protocol, long seed, ByzantineKind kind, Situation situation, String rule) {
+        SimulationResult result = on(protocol).run(seed);
+
+        assertThat(result.violation()).as(rule).isEmpty();
+        assertThat(result.coverage().of("byzantine replica: " + kind)).isPositive();
+        assertThat(result.coverage().of(situation.description())).isPositive();
+    }
+
+    /** No view but the first can begin. */
+    @Test
+    void aCorrectPrimaryThatNeverGetsToBeginItsViewIsNoticed() {
+        assertThat(broken(on(Protocol.MINBFT)
+                        .cores(BrokenCores.ignoringMessages(MinNewView.class))
+                        .run(506)))
+                .contains("keeps-tenure");
+    }
+
     /** Each of these fails if its rule is taken out. */
     @ParameterizedTest(name = "{2}")
     @CsvSource({
@@ -137,6 +167,7 @@ final class SlowdownRunsTest {
     })
     @Tag("long")
     void regressionSeedsHold(Protocol protocol, long seed, String rule) {
+        assertThat(SlowdownRuns.playsForTime(new Seed(seed))).isFalse();
         assertThat(on(protocol).run(seed).violation()).as(rule).isEmpty();
     }
 }

@@ -46,6 +46,9 @@ public final class Adversary implements Forger {
     /** One for each of the former USIGs that it has had use for. */
     private final List<Adversary> before = new ArrayList<>();
 
+    /** What it has put into its stream, and its own protocol has not read yet. */
+    private final List<Verified<? extends Message>> unheard = new ArrayList<>();
+
     private Supplier<Optional<ProtocolStatus>> status = Optional::empty;
     private LongSupplier clock = () -> 0;
 
@@ -134,6 +137,22 @@ public final class Adversary implements Forger {
     boolean hasCertified(Verified<? extends Message> message) {
         return message.message().type().proof() == MessageType.Proof.UI
                 && ((ReplicaMessage) message.message()).replica().equals(self);
+    }
+
+    /** Seals a message behind its protocol's back. If that takes a UI, the protocol gets to read it, or its stream would have a gap. */
+    Verified<Message> insert(Message message) {
+        Verified<Message> sealed = sealer.seal(message);
+        if (hasCertified(sealed)) {
+            unheard.add(sealed);
+        }
+        return sealed;
+    }
+
+    /** What was {@linkplain #insert inserted} since the last call. */
+    List<Verified<? extends Message>> takeUnheard() {
+        List<Verified<? extends Message>> all = new ArrayList<>(unheard);
+        unheard.clear();
+        return all;
     }
 
     /** The next generation of its USIG; empty in PBFT. */

@@ -12,6 +12,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.Handovers;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Sealer;
@@ -19,14 +20,17 @@ import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.OperationGenerator;
+import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.World;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -51,7 +55,10 @@ public final class ByzantineClient implements SimNetwork.Node {
     private long number = 1;
     private long highestSession;
     private boolean isStopped;
-    private Optional<ClientStrategy> strategy = Optional.empty();
+    /** Of the view that a correct replica has entered last. */
+    private int primary;
+
+    private final Map<ClientStrategy, Spells> strategies = new EnumMap<>(ClientStrategy.class);
     /** The request that it keeps asking for; null at first. */
     private Verified<Request> repeated;
 
@@ -97,12 +104,34 @@ public final class ByzantineClient implements SimNetwork.Node {
 
     /** From now on it follows a strategy most of the time. */
     public void adoptStrategy() {
-        adopt(random.pick(List.copyOf(EnumSet.complementOf(EnumSet.of(ClientStrategy.COMPLAINS)))));
+        adopt(random.pick(List.copyOf(EnumSet.range(ClientStrategy.LEAVES_GAPS, ClientStrategy.KEEPS_ASKING))));
     }
 
     /** From now on it follows this strategy most of the time. */
     public void adopt(ClientStrategy lasting) {
-        strategy = Optional.of(lasting);
+        adopt(lasting, Spells.ALWAYS);
+    }
+
+    /** From now on it has primaries replaced, and may also flood and force snapshots. */
+    public void playForTime() {
+        world.onNotice((replica, notice) -> {
+            if (notice instanceof Notice.ViewEntered entered) {
+                primary = entered.primary().value();
+            }
+        });
+        List<ClientStrategy> drawn = new ArrayList<>(random.some(
+                List.of(ClientStrategy.COMPARES, ClientStrategy.FLOODS_BACKUPS, ClientStrategy.FORCES_SNAPSHOTS), 0.4));
+        if (!drawn.contains(ClientStrategy.COMPARES)
+                || Complaint.trialPeriod(world.members().config()).isZero()
+                || random.chance(0.4)) {
+            drawn.add(ClientStrategy.COMPLAINS);
+        }
+        drawn.forEach(lasting ->
+                adopt(lasting, Spells.draw(random, world.members().config().limits())));
+    }
+
+    private void adopt(ClientStrategy lasting, Spells spells) {
+        strategies.put(lasting, spells);
         world.coverage().count("byzantine client: " + lasting);
         enter(world.members().config());
     }
@@ -136,6 +165,9 @@ public final class ByzantineClient implements SimNetwork.Node {
                         .forEach(replica -> send(frame, replica));
             }
             case COMPLAINS -> toAll(sealer.seal(new Complaint(id, Limit.CLIENT_TIMEOUT.max(), 0)));
+            case COMPARES -> compare();
+            case FLOODS_BACKUPS -> floodBackups();
+            case FORCES_SNAPSHOTS -> forceSnapshot();
             case KEEPS_ASKING -> {
                 repeated = repeated == null ? request(number++) : repeated;
                 toAll(repeated);
@@ -143,9 +175,43 @@ public final class ByzantineClient implements SimNetwork.Node {
         }
     }
 
+    /** With an earlier figure or without one. Below level 4, replicas have to ignore both. */
+    private void compare() {
+        long millis = random.skewed(1, Limit.CLIENT_TIMEOUT.max());
+        toAll(sealer.seal(new Complaint(id, millis, 0, millis, random.chance(0.5) ? 0 : random.skewed(1, millis))));
+    }
+
+    /** Request 2 of sessions that never begin. */
+    private void floodBackups() {
+        for (int i = 2 * config.limits().get(Limit.REQUESTS_PER_SESSION); i >= 0; i--) {
+            session++;
+            Bytes frame = request(2).frame();
+            IntStream.range(0, world.members().config().n())
+                    .filter(replica -> replica != primary)
+                    .forEach(replica -> send(frame, replica));
+        }
+        number = 3;
+    }
+
+    /** An operation comes first, or the last checkpoint would do. The session is new, so that no other request has that number. */
+    private void forceSnapshot() {
+        highestSession = Math.max(highestSession, session) + 1;
+        session = highestSession;
+        toAll(request(1));
+        RequestId second = new RequestId(id, session, 2);
+        world.changes().add(second);
+        world.show(new Observation.SubmittedToReplicas(world.now(), second));
+        toAll(sealer.seal(new Request(second, Bytes.EMPTY, Request.Kind.CHECKPOINT)));
+        number = 3;
+    }
+
     private void act() {
-        if (strategy.isPresent() && random.chance(0.9)) {
-            follow(strategy.get());
+        if (!strategies.isEmpty() && random.chance(0.9)) {
+            strategies.forEach((lasting, spells) -> {
+                if (spells.isOn(world.now())) {
+                    follow(lasting);
+                }
+            });
             return;
         }
         switch (random.below(9)) {
@@ -258,7 +324,7 @@ public final class ByzantineClient implements SimNetwork.Node {
     @Override
     public void receive(Packet packet, long sentAtNanos) {
         // It does not care for answers, but a strategy has to outlast epochs.
-        if (strategy.isPresent()) {
+        if (!strategies.isEmpty()) {
             new Places(config)
                     .memberAt(packet.from())
                     .map(sender -> validator.validate(packet.frame(), sender))

@@ -70,6 +70,12 @@ public enum ByzantineKind {
     FALLS_SILENT,
     REPLAYS_IN_BURSTS,
     SPOILS_CERTIFICATES,
+    HURRIES_IN_EVERY_TURN,
+    /** These are slowdowns for MinBFT only. */
+    PADS_BEFORE_VIEW_CHANGE,
+    PADS_BEFORE_VOTES,
+    REPLAYS_BEGINS,
+    /** This is no strategy. */
     LIES_IN_CROSS_CHECKS;
 
     /** Whether only the runs with slowdowns draw it. */
@@ -77,6 +83,7 @@ public enum ByzantineKind {
         return switch (this) {
             case IGNORES_CLIENTS, DELAYS_REQUESTS, TRICKLES_REQUESTS, KEEPS_ASKING, ORDERS_NULL_BATCHES -> true;
             case FAVOURS_SOME, FALLS_SILENT, REPLAYS_IN_BURSTS, SPOILS_CERTIFICATES -> true;
+            case HURRIES_IN_EVERY_TURN, PADS_BEFORE_VIEW_CHANGE, PADS_BEFORE_VOTES, REPLAYS_BEGINS -> true;
             default -> false;
         };
     }
@@ -160,7 +167,11 @@ public enum ByzantineKind {
                         random.pick(List.of(Limit.CLIENT_RETRY, Limit.VIEW_TIMEOUT)), random.fraction());
             case TRICKLES_REQUESTS -> new Slowdowns.Trickle();
             case KEEPS_ASKING -> new Slowdowns.KeepAsking();
-            case ORDERS_NULL_BATCHES -> new OrderNullBatches(random.skewed(1, 10));
+            case ORDERS_NULL_BATCHES -> new OrderNullBatches(random.skewed(1, 10), false);
+            case HURRIES_IN_EVERY_TURN -> new OrderNullBatches(1, true);
+            case PADS_BEFORE_VIEW_CHANGE -> new HidePadding(HidePadding.Before.VIEW_CHANGE, random.between(1, 2));
+            case PADS_BEFORE_VOTES -> new HidePadding(HidePadding.Before.VOTES, random.between(1, 2));
+            case REPLAYS_BEGINS -> new ReplayBegins();
             case FAVOURS_SOME -> new Favour(random);
             case FALLS_SILENT -> new Slowdowns.FallSilent(random.chance(0.2) ? 0 : random.between(1, 25));
             case REPLAYS_IN_BURSTS -> new ReplayInBursts(random);

@@ -103,7 +103,9 @@ public final class ByzantineOutbox implements Outbox {
             heard.forEach(one -> next.addAll(behaviour.hear(one, adversary)));
             heard = next;
         }
-        return heard;
+        List<Verified<? extends Message>> all = adversary.takeUnheard();
+        all.addAll(heard);
+        return all;
     }
 
     /** Sends, through the behaviours from {@code first} on. */

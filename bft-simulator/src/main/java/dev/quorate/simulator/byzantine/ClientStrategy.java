@@ -10,6 +10,12 @@ public enum ClientStrategy {
     ASKS_SOME,
     /** Repeats one request for ever, as if it lacked replies. */
     KEEPS_ASKING,
-    /** Complains of every primary. Only in runs with slowdowns. */
-    COMPLAINS
+    /** Complains of every primary. This and the following ones are only in runs with slowdowns. */
+    COMPLAINS,
+    /** Claims that another primary was faster, or might be. */
+    COMPARES,
+    /** Sends the backups more requests than they forward, none of which can be ordered. */
+    FLOODS_BACKUPS,
+    /** Asks for one checkpoint after another. */
+    FORCES_SNAPSHOTS
 }

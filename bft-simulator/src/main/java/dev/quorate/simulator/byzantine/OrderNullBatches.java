@@ -8,6 +8,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
@@ -23,10 +24,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * After some proposals as the primary, takes over from its protocol for good. From then on it proposes only null batches, as fast as
- * checkpoints become stable, and seconds the CHECKPOINTs of others. It ends when another replica leaves the view.
+ * After some proposals as the primary, takes over from its protocol. From then on it proposes only null batches, as fast as
+ * checkpoints become stable, and seconds the CHECKPOINTs of others. So many quick batches may halve a doubled
+ * timeout. It ends when another replica leaves the view.
  */
 final class OrderNullBatches implements Behaviour {
+    private final boolean inEveryTurn;
     private long proposalsLeft;
 
     /** Of the epoch in which it has taken over; null until then. */
@@ -37,8 +40,12 @@ final class OrderNullBatches implements Behaviour {
     private SequenceNumber seconded = SequenceNumber.ZERO;
     private boolean hasEnded;
 
-    /** @param proposals how many its protocol sends before that */
-    OrderNullBatches(long proposals) {
+    /**
+     * @param proposals how many its protocol sends before that
+     * @param inEveryTurn whether its protocol then takes part again, up to its first proposal in a later view. Otherwise it stays silent
+     */
+    OrderNullBatches(long proposals, boolean inEveryTurn) {
+        this.inEveryTurn = inEveryTurn;
         this.proposalsLeft = proposals;
     }
 
@@ -49,7 +56,9 @@ final class OrderNullBatches implements Behaviour {
                 .map(Verified::message)
                 .filter(message -> message instanceof PrePrepare || message instanceof MinPrepare)
                 .filter(message -> ((ReplicaMessage) message).replica().equals(adversary.self()))
-                .map(Subject::of);
+                .map(Subject::of)
+                .filter(its ->
+                        !inEveryTurn || its.view().equals(adversary.status().map(ProtocolStatus::view)));
         proposal.filter(its -> its.position().orElseThrow().isAfter(proposed)).ifPresent(its -> {
             view = its.view().orElseThrow();
             proposed = its.position().orElseThrow();
@@ -72,6 +81,11 @@ final class OrderNullBatches implements Behaviour {
             return List.of();
         }
         hasEnded |= message.message() instanceof ViewChange || message.message() instanceof MinViewChange;
+        if (inEveryTurn && (hasEnded || message.message() instanceof Handover)) {
+            owner = null;
+            hasEnded = false;
+            proposalsLeft = 1;
+        }
         if (hasEnded
                 || !(message.message() instanceof Checkpoint vote)
                 || !vote.sequenceNumber().isAfter(seconded)) {
@@ -103,6 +117,7 @@ final class OrderNullBatches implements Behaviour {
     }
 
     private List<Outgoing> toAll(Message message) {
-        return owner.toOthers(owner.sealer().seal(message));
+        return owner.toOthers(
+                inEveryTurn ? owner.insert(message) : owner.sealer().seal(message));
     }
 }

@@ -24,8 +24,6 @@ final class PadStream implements Behaviour {
     private final int period;
     private boolean fillsQuota;
 
-    /** Padding that its own protocol has not got yet. That has to read the stream, too. */
-    private final List<Verified<? extends Message>> unheard = new ArrayList<>();
     /** The place of the last message that it has sent for the first time. */
     private long last;
 
@@ -57,7 +55,7 @@ final class PadStream implements Behaviour {
     }
 
     /** A backup repeats its vote. A primary would be replaced for that, so it proposes at position 0, which is always settled. */
-    private static Optional<Message> paddingAfter(Message vote) {
+    static Optional<Message> paddingAfter(Message vote) {
         if (vote instanceof MinPrepare own && own.sequenceNumber().isAfter(SequenceNumber.ZERO)) {
             return Optional.of(
                     new MinPrepare(own.replica(), own.view(), SequenceNumber.ZERO, own.digest(), 0, Optional.empty()));
@@ -85,19 +83,8 @@ final class PadStream implements Behaviour {
     }
 
     private Verified<Message> seal(Message padding, Adversary adversary) {
-        Verified<Message> sealed = adversary.sealer().seal(padding);
-        unheard.add(sealed);
+        Verified<Message> sealed = adversary.insert(padding);
         last = sealed.ui().place();
         return sealed;
-    }
-
-    @Override
-    public List<Verified<? extends Message>> hear(Verified<? extends Message> message, Adversary adversary) {
-        List<Verified<? extends Message>> all = new ArrayList<>(unheard);
-        unheard.clear();
-        all.removeIf(old ->
-                old.envelope().membershipEpoch() != adversary.config().epoch().code());
-        all.add(message);
-        return all;
     }
 }

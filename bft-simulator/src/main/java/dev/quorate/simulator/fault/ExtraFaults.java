@@ -5,6 +5,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
@@ -50,6 +51,14 @@ public final class ExtraFaults {
      */
     public static RunPlan add(Seed seed, RunPlan mild, boolean builtInService) {
         return mild.faultPhaseNanos() == 0 ? mild : new ExtraFaults(seed, mild, builtInService).draw();
+    }
+
+    /** Some clusters that begin at level 4 or higher compare no primaries, and some may try another one every few seconds. */
+    public static RunPlan varyTrials(Seed seed, RunPlan plan, Versions first) {
+        return first.has(Versions.Feature.COMPARED_PRIMARIES)
+                ? plan.with(draft -> draft.limits = new ExtraFaults(seed, plan, false)
+                        .vary(plan.limits(), Limit.PRIMARY_TRIAL_SECONDS, 0.4, List.of(0, 1, 2, 5)))
+                : plan;
     }
 
     private RunPlan draw() {

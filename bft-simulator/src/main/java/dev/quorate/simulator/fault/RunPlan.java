@@ -81,6 +81,7 @@ public record RunPlan(
         public int activeByzantineClients = activeByzantineClients();
         public List<FaultyReplica> faulty = faulty();
         public List<Fault> faults = faults();
+        public List<Double> clockRates = clockRates();
         public long maxStartNanos = maxStartNanos();
         public long faultPhaseNanos = faultPhaseNanos();
         public int stateParts = stateParts();
@@ -108,7 +109,7 @@ public record RunPlan(
                 draft.activeByzantineClients,
                 draft.faulty,
                 draft.faults,
-                clockRates,
+                draft.clockRates,
                 draft.maxStartNanos,
                 draft.faultPhaseNanos,
                 draft.stateParts,

@@ -11,6 +11,7 @@ import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.client.ClientPlan;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -24,7 +25,12 @@ public final class SlowdownRuns {
     /** Larger clusters cost too much. */
     private static final int MAX_REPLICAS = 7;
 
-    /** A phase of stalls lasts for so many view timeouts, which is several terms. */
+    private static final int MAX_REPLICAS_FOR_TIME = 5;
+
+    /** The fewest status intervals in a timeout with which {@code keeps-tenure} judges. Outlasting more takes more padding. */
+    private static final int TICKS_FOR_TIME = 5;
+
+    /** A phase of stalls lasts for so many view timeouts, which is several tenures. */
     private static final int TIMEOUTS_WITH_STALLS = 30;
 
     private static final int OPERATIONS_DURING_STALLS = 60;
@@ -44,6 +50,17 @@ public final class SlowdownRuns {
             new Choice(0.25, ByzantineKind.REPLAYS_IN_BURSTS),
             new Choice(0.25, ByzantineKind.FALLS_SILENT));
 
+    /** The choices of liars that {@linkplain #playsForTime play for time}. */
+    private static final List<Choice> FOR_TIME = List.of(
+            new Choice(0.3, ByzantineKind.REJOINS),
+            new Choice(0.35, ByzantineKind.HURRIES_IN_EVERY_TURN),
+            new Choice(0.3, ByzantineKind.KEEPS_ASKING),
+            new Choice(0.2, ByzantineKind.REPLAYS_IN_BURSTS));
+
+    private static final List<Choice> FOR_TIME_IN_MINBFT = List.of(
+            new Choice(0.6, ByzantineKind.PADS_BEFORE_VIEW_CHANGE, ByzantineKind.PADS_BEFORE_VOTES),
+            new Choice(0.35, ByzantineKind.REPLAYS_BEGINS));
+
     /** What happens besides the liars. */
     private enum Faults {
         /** Nothing, so that nothing else replaces a faulty primary. */
@@ -59,21 +76,43 @@ public final class SlowdownRuns {
     private final Randomness random;
     private final Faults faults;
     private final int timeoutMillis;
+    private final boolean playsForTime;
+    private final boolean hasSlowSnapshots;
 
     private SlowdownRuns(Seed seed, RunPlan plan) {
         this.seed = seed;
         this.plan = plan;
-        this.random = seed.stream("swarm: slowdowns");
-        boolean stalls = plan.protocol() == Protocol.MINBFT && random.chance(0.3);
-        this.faults = stalls ? Faults.STALLS : random.chance(0.7) ? Faults.NONE : Faults.DRAWN;
+        this.playsForTime = playsForTime(seed);
+        this.random = seed.stream(playsForTime ? "swarm: playing for time" : "swarm: slowdowns");
+        boolean stalls = !playsForTime && plan.protocol() == Protocol.MINBFT && random.chance(0.3);
+        this.faults = stalls ? Faults.STALLS : playsForTime || random.chance(0.7) ? Faults.NONE : Faults.DRAWN;
         this.timeoutMillis = random.pick(List.of(100, 200));
+        this.hasSlowSnapshots = playsForTime && random.chance(0.35);
     }
 
     /** Whether this seed has slowdowns although nobody has asked for them. */
     public static boolean isDrawn(Seed seed, RunPlan plan) {
-        return seed.stream("swarm: runs with slowdowns").chance(SHARE_OF_RUNS)
+        boolean forTime = playsForTime(seed)
+                && plan.replicas() <= MAX_REPLICAS_FOR_TIME
+                && seed.stream("swarm: runs that play for time").chance(SHARE_OF_RUNS);
+        return (forTime || hasPlainSlowdowns(seed))
                 && plan.replicas() <= MAX_REPLICAS
                 && !Strategies.add(seed, plan).hasStrategies();
+    }
+
+    private static boolean hasPlainSlowdowns(Seed seed) {
+        return seed.stream("swarm: runs with slowdowns").chance(SHARE_OF_RUNS);
+    }
+
+    /**
+     * Whether the slowdowns of this seed, if it has any, aim at correct primaries. Faulty members then pad, flood, replay and force snapshots
+     * until each replica could have had its tenure, and nothing else goes wrong.
+     */
+    public static boolean playsForTime(Seed seed) {
+        // The stream with this index leaves the regression seeds of other slowdowns as they are.
+
+        return !hasPlainSlowdowns(seed)
+                && seed.stream("swarm: liars play for time", 680).chance(0.35);
     }
 
     /** The plan of the {@link Swarm} with the slowdowns of this seed. A cluster that tolerates no fault gets none. */
@@ -85,7 +124,7 @@ public final class SlowdownRuns {
         List<FaultyReplica> liars = Strategies.liars(plan, random, this::kinds);
         // Any other session would give the replicas another request to time, and so could end a wait by chance.
         int clients = random.chance(0.6) ? 1 : plan.clients().size();
-        int faultyClients = faults == Faults.STALLS || random.chance(0.25) ? 1 : 0;
+        int faultyClients = faults == Faults.STALLS || playsForTime || random.chance(0.25) ? 1 : 0;
         long faultPhase =
                 switch (faults) {
                     case NONE -> 0;
@@ -94,7 +133,9 @@ public final class SlowdownRuns {
                 };
         return plan.with(draft -> {
             draft.limits = limits();
-            draft.timing = NodeTiming.usual();
+            draft.timing = NodeTiming.usual()
+                    .withSlowSnapshots(
+                            hasSlowSnapshots ? random.between(MILLI * timeoutMillis, 4 * MILLI * timeoutMillis) : 0);
             draft.conditions = faults == Faults.DRAWN ? plan.conditions() : LinkConditions.timely();
             draft.healed = LinkConditions.timely();
             draft.clients = plan.clients().stream()
@@ -108,11 +149,17 @@ public final class SlowdownRuns {
             draft.maxStartNanos = faults == Faults.DRAWN ? plan.maxStartNanos() : 0;
             draft.faultPhaseNanos = faultPhase;
             draft.stateParts = 0;
+            draft.clockRates = playsForTime ? Collections.nCopies(plan.replicas(), 1.0) : plan.clockRates();
         });
     }
 
     /** A stall does harm only once the others need that replica again. */
     private List<ByzantineKind> kinds() {
+        if (playsForTime) {
+            List<Choice> choices = new ArrayList<>(FOR_TIME);
+            choices.addAll(plan.protocol() == Protocol.MINBFT ? FOR_TIME_IN_MINBFT : List.of());
+            return Choice.draw(choices, random, ByzantineKind::isSlowdown);
+        }
         return faults == Faults.STALLS && random.chance(0.6)
                 ? List.of(ByzantineKind.FALLS_SILENT)
                 : Choice.draw(CHOICES, random, ByzantineKind::isSlowdown);
@@ -120,11 +167,12 @@ public final class SlowdownRuns {
 
     private Limits limits() {
         Randomness own = seed.stream("swarm: limits of runs with slowdowns");
-        int interval = own.pick(List.of(1, 1, 2, 4));
+        int interval =
+                own.pick(hasSlowSnapshots ? List.of(16, 32) : playsForTime ? List.of(4, 8) : List.of(1, 1, 2, 4));
         return plan.limits()
                 .with(Limit.CHECKPOINT_INTERVAL, interval)
-                .with(Limit.WINDOW, interval * own.between(2, interval == 4 ? 2 : 4))
-                .with(Limit.STATUS_INTERVAL, own.pick(List.of(20, 50)))
+                .with(Limit.WINDOW, interval * own.between(2, interval >= 4 ? 2 : 4))
+                .with(Limit.STATUS_INTERVAL, playsForTime ? timeoutMillis / TICKS_FOR_TIME : own.pick(List.of(20, 50)))
                 .with(Limit.IDLE_STATUS_INTERVAL, timeoutMillis)
                 .with(Limit.VIEW_TIMEOUT, timeoutMillis)
                 .with(Limit.CLIENT_RETRY, timeoutMillis / 2)

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Identity;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
@@ -85,11 +86,11 @@ public record Members(ClusterConfig config, List<Identity> replicas, List<Identi
                         signatureScheme,
                         replicaInfos,
                         clientInfos,
-                        limits,
+                        limits.with(Limit.PRIMARY_TRIAL_SECONDS, Limit.PRIMARY_TRIAL_SECONDS.defaultValue()),
                         fastReads,
                         protocol == Protocol.MINBFT ? Optional.of(usigs(replicas)) : Optional.empty())
                 .withVersions(Versions.newest());
-        // The constructor has dropped the limits of later levels.
+        // The constructor makes level 1, which lacks the limits of later levels.
         config = config.withLimits(limits).withVersions(Versions.newest());
         for (int i = 0; i < spares; i++) {
             replicaIdentities.add(new Identity(scheme.generate(random)));

@@ -10,15 +10,27 @@ import dev.quorate.core.driver.Host;
  * @param maxSnapshotNanos until a snapshot is written, while the service goes on
  * @param maxDrainNanos until a round takes the events that have come
  * @param longestRound how many events a round takes at most: see {@link dev.quorate.core.driver.Host#longestRound}
+ * @param extraSnapshotNanos what writing a snapshot takes besides, at every replica alike
  */
 public record NodeTiming(
-        long maxSyncNanos, long maxExecutionNanos, long maxSnapshotNanos, long maxDrainNanos, int longestRound) {
+        long maxSyncNanos,
+        long maxExecutionNanos,
+        long maxSnapshotNanos,
+        long maxDrainNanos,
+        int longestRound,
+        long extraSnapshotNanos) {
     /** With rounds as long as in production. */
     public NodeTiming(long maxSyncNanos, long maxExecutionNanos, long maxSnapshotNanos, long maxDrainNanos) {
-        this(maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, Host.LONGEST_ROUND);
+        this(maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, Host.LONGEST_ROUND, 0);
     }
 
     public static NodeTiming usual() {
         return new NodeTiming(500_000, 200_000, 2_000_000, 50_000);
+    }
+
+    /** A copy in which each snapshot takes so much longer. */
+    public NodeTiming withSlowSnapshots(long extraNanos) {
+        return new NodeTiming(
+                maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, longestRound, extraNanos);
     }
 }

@@ -49,7 +49,10 @@ final class VirtualLanes {
             case CALL -> inService(random.between(0, timing.maxExecutionNanos()), () -> call(step));
             case INSTALL_STATE -> inService(random.between(0, timing.maxSnapshotNanos()), atOnce);
             case TAKE_SNAPSHOT, CLOSE_SNAPSHOT -> inService(0, atOnce);
-            case STORE_MAP -> inService(random.between(0, timing.maxSnapshotNanos()), () -> storeMap(step));
+            case STORE_MAP ->
+                inService(
+                        timing.extraSnapshotNanos() + random.between(0, timing.maxSnapshotNanos()),
+                        () -> storeMap(step));
             case WRITE_SNAPSHOT -> inService(replica.map().exists() ? mapNanos() : 0, atOnce);
             case CHANGE_MAP, READ_MAP -> after(mapNanos(), onDisk);
             case INSPECT_STORE, INSPECT_USIG -> after(0, atOnce);

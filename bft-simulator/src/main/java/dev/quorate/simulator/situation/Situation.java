@@ -37,6 +37,12 @@ public enum Situation {
     NEW_VIEW_CHOOSES("NEW-VIEW chooses between certificates of different views", PBFT),
     NEW_VIEW_OF_UNEVEN_REPLICAS("NEW-VIEW rests on different stable checkpoints", PBFT),
 
+    // --- views that keeps-tenure judges
+    TENURE_BEGUN("correct primary has to begin its view in time, and does"),
+    TENURE_KEPT("correct primary has to keep its view, and loses it only after its tenure"),
+    TENURE_SPANS_SLOW_END(
+            "correct primary has to keep its view while an epoch's last state takes longer than a timeout"),
+
     // --- catching up
     BATCH_FETCHED("replica is sent a batch that it lacked"),
     STREAM_GAP("replica asks for a missing part of a stream", MINBFT),

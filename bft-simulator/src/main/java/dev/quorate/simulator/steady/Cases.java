@@ -4,6 +4,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.byzantine.HidePadding;
 import dev.quorate.simulator.byzantine.Slowdowns;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -179,6 +180,16 @@ final class Cases {
                         METRO,
                         MOST,
                         complains.andThen(deafAnd(ByzantineKind.REJOINS_TO_LEAD))),
+                new Case(
+                                "client-and-padding-replica",
+                                Workload.of(20, 19),
+                                MOST,
+                                complainsOfAllBut(replica -> replica == 0)
+                                        .andThen(testbed -> testbed.corrupt(
+                                                0,
+                                                new Slowdowns.Deaf(),
+                                                new HidePadding(HidePadding.Before.VIEW_CHANGE, Integer.MAX_VALUE))))
+                        .withUsigs(),
                 new Case(
                         "client-and-f-trickling-replicas",
                         Workload.of(50, 44).withClients(2, 16),

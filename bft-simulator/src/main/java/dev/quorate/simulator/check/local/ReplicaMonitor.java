@@ -30,6 +30,7 @@ final class ReplicaMonitor {
             counting,
             new StreamInvariants(counting),
             new BeginningInvariants(),
+            new ReplayInvariants(),
             new BatchInvariants(),
             new ExecutionInvariants(),
             new AgreedValuesInvariants(),

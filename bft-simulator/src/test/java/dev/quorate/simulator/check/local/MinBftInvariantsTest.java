@@ -29,15 +29,18 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Pasts;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.simulator.check.Invariant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -280,5 +283,19 @@ final class MinBftInvariantsTest {
     void p4AMessageAboveTheWindowWaits() {
         replica.handles(minPrepare(0, Script.WINDOW, a));
         replica.breaks(WINDOW, "handles", () -> replica.handles(minPrepare(0, Script.WINDOW + 1, b)));
+    }
+
+    @Test
+    void p4AReplayedBeginIsNotStoredAgainAndAgain() {
+        Beginning beginning = beginning(viewTwoIsAnnounced());
+        enters(beginning);
+        List<Signed<MinAccept>> accepts = begin(beginning, 1, 2).accepts();
+        Runnable takesReplay = () -> replica.receives(new MinBegin(replica(2), beginning, accepts))
+                .stores(replica.seal(new MinBegin(replica(1), beginning, accepts)));
+        for (int i = 0; i < 4; i++) {
+            takesReplay.run();
+        }
+
+        replica.breaks(Invariant.BOUNDED_STORE, "replayed BEGIN", takesReplay);
     }
 }

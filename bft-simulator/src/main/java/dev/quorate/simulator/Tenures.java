@@ -1,0 +1,222 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.View;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.node.NodeTiming;
+import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.situation.Situation;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Checks {@code keeps-tenure}: while messages arrive in time, no correct replica skips the view of a correct primary, or leaves it
+ * before the tenure is over. docs/invariants.md says which views are judged.
+ */
+final class Tenures {
+    /** A tenure lasts for so many view timeouts. */
+    static final int TIMEOUTS = 3;
+
+    /** Noticing that a liar has withheld a message, and fetching that, takes so many status intervals. */
+    private static final int TICKS_TO_FETCH = 3;
+
+    /** Of a view change with a fetch, and the first batch. */
+    private static final int HOPS = 10;
+
+    /** Where a correct replica is, and for how many views it has left since the epoch's first one. */
+    private record Place(Epoch epoch, int moves) {}
+
+    private final World world;
+    private final RunPlan plan;
+    private final SimCluster cluster;
+    private final LongSupplier calmSinceNanos;
+    private final Consumer<Violation> violations;
+
+    /** By machine. */
+    private final Map<ReplicaId, Place> places = new TreeMap<>();
+
+    /** The newest epoch of a correct replica, the highest view there, and when the first correct replica reached that. */
+    private ClusterConfig config;
+
+    private View view = View.ZERO;
+    private long sinceNanos;
+
+    /** When a correct replica last started, or entered an epoch whose first state it has to fetch. */
+    private long restartNanos;
+
+    private boolean isStopped;
+
+    /** @param calmSinceNanos since when the network has been timely, and no fault has struck */
+    Tenures(
+            World world,
+            RunPlan plan,
+            SimCluster cluster,
+            LongSupplier calmSinceNanos,
+            Consumer<Violation> violations) {
+        this.world = world;
+        this.plan = plan;
+        this.cluster = cluster;
+        this.calmSinceNanos = calmSinceNanos;
+        this.violations = violations;
+        this.config = world.members().config();
+    }
+
+    /** From now on the run crashes correct replicas on purpose. */
+    void stop() {
+        isStopped = true;
+    }
+
+    void observe(Observation observation) {
+        if (observation instanceof Observation.Began began && isCorrect(began.replica())) {
+            onBegan(began);
+        } else if (observation instanceof Observation.Applied applied
+                && applied.effect() instanceof Effect.Report report
+                && isInEpoch(applied.replica())) {
+            if (report.notice() instanceof Notice.ViewLeft left) {
+                onLeft(applied.replica(), left.target());
+            } else if (report.notice() instanceof Notice.ViewEntered entered
+                    && entered.view().equals(view)
+                    && isJudged()) {
+                world.situations().reached(Situation.TENURE_BEGUN);
+            }
+        }
+    }
+
+    private void onBegan(Observation.Began began) {
+        Epoch epoch = began.config().epoch();
+        if (Epoch.isBefore(config.epoch().code(), epoch.code())) {
+            if (isJudged() && plan.timing().extraSnapshotNanos() > nanos(Limit.VIEW_TIMEOUT)) {
+                world.situations().reached(Situation.TENURE_SPANS_SLOW_END);
+            }
+            config = began.config();
+            view = epoch.firstView(config.n());
+            sinceNanos = world.now();
+        }
+        Place before = places.put(began.replica(), new Place(epoch, 0));
+        boolean lacksState = !epoch.isFirst() && !began.memory().states().containsKey(epoch.begin());
+        if (before == null || before.epoch().equals(epoch) || lacksState) {
+            restartNanos = world.now();
+        }
+    }
+
+    private void onLeft(ReplicaId machine, View target) {
+        if (target.compareTo(view) > 0) {
+            judge(machine, target);
+            view = target;
+            sinceNanos = world.now();
+        }
+        if (target.compareTo(config.epoch().firstView(config.n())) > 0) {
+            places.put(machine, new Place(config.epoch(), places.get(machine).moves() + 1));
+        }
+    }
+
+    private void judge(ReplicaId machine, View target) {
+        if (!isTimely() || isInterrupted()) {
+            return;
+        }
+        for (View lost = view; lost.compareTo(target) < 0; lost = lost.next()) {
+            long had = lost.equals(view) ? world.now() - sinceNanos : 0;
+            if (hasCorrectPrimary(lost) && had < tenureNanos()) {
+                violations.accept(Invariant.KEEPS_TENURE.violated(machine + " leaves for " + target
+                        + " although messages arrive in time. The correct primary of " + lost + " has had "
+                        + had / 1_000_000 + " ms, and its tenure is at least " + tenureNanos() / 1_000_000 + " ms."));
+                return;
+            } else if (hasCorrectPrimary(lost)) {
+                world.situations().reached(Situation.TENURE_KEPT);
+            }
+        }
+    }
+
+    private boolean isJudged() {
+        return hasCorrectPrimary(view) && isTimely() && !isInterrupted();
+    }
+
+    /** After a renewal, the first primary has no tenure, and the second may have only the rest of one. */
+    private boolean isInterrupted() {
+        return config.epoch().renewals() > 0
+                && correctMembers().map(places::get).allMatch(place -> place.moves() < 2);
+    }
+
+    /** Whether all correct members are in the epoch, no fault can have left its mark on this view, and the timeout is long enough. */
+    private boolean isTimely() {
+        long disturbed = Math.max(restartNanos, calmSinceNanos.getAsLong());
+        return !isStopped
+                && (disturbed == 0 || sinceNanos > disturbed + settlingNanos())
+                && correctMembers().allMatch(this::isInEpoch)
+                && neededNanos() <= atFastestClock(nanos(Limit.VIEW_TIMEOUT) - nanos(Limit.STATUS_INTERVAL));
+    }
+
+    /** A replica notices by a STATUS what it has missed, and its last wish for another view stands for a timeout. */
+    private long settlingNanos() {
+        long timeout = cluster.correctReplicas().stream()
+                .mapToLong(replica -> replica.viewTimeout().toNanos())
+                .reduce(nanos(Limit.VIEW_TIMEOUT), Math::max);
+        return atSlowestClock(timeout + nanos(Limit.IDLE_STATUS_INTERVAL));
+    }
+
+    /** What a correct primary may need for its first batch. Time that a snapshot takes at all replicas alike does not count. */
+    private long neededNanos() {
+        NodeTiming timing = plan.timing();
+        long ui = correctMembers().mapToLong(world.usigs()::uiNanos).max().orElse(0);
+        long hop = plan.healed().minDelayNanos()
+                + plan.healed().spreadNanos()
+                + timing.maxDrainNanos()
+                + timing.maxSyncNanos()
+                + ui;
+        return atSlowestClock(TICKS_TO_FETCH * nanos(Limit.STATUS_INTERVAL))
+                + HOPS * hop
+                + config.limits().get(Limit.CHECKPOINT_INTERVAL) * timing.maxExecutionNanos()
+                + timing.maxSnapshotNanos()
+                + plan.stateParts() * timing.maxSyncNanos();
+    }
+
+    /** Replicas count status intervals, and the first one may end at once. */
+    private long tenureNanos() {
+        return atFastestClock(TIMEOUTS * nanos(Limit.VIEW_TIMEOUT) - nanos(Limit.STATUS_INTERVAL))
+                - 2 * plan.timing().maxSyncNanos()
+                - plan.timing().maxDrainNanos();
+    }
+
+    private long nanos(Limit limit) {
+        return config.limits().period(limit).toNanos();
+    }
+
+    private long atFastestClock(long nanos) {
+        return (long) (nanos * plan.clockRates().stream().reduce(1.0, Math::min));
+    }
+
+    private long atSlowestClock(long nanos) {
+        return (long) (nanos * plan.clockRates().stream().reduce(1.0, Math::max));
+    }
+
+    private boolean isInEpoch(ReplicaId machine) {
+        return places.containsKey(machine) && places.get(machine).epoch().equals(config.epoch());
+    }
+
+    private boolean hasCorrectPrimary(View some) {
+        return new Places(config).of(some.primary(config.n())) instanceof Peer.OfReplica machine
+                && isCorrect(machine.id());
+    }
+
+    private Stream<ReplicaId> correctMembers() {
+        return new Places(config)
+                .all().stream().map(machine -> ((Peer.OfReplica) machine).id()).filter(this::isCorrect);
+    }
+
+    private boolean isCorrect(ReplicaId machine) {
+        return plan.faulty().stream().noneMatch(faulty -> faulty.id().equals(machine));
+    }
+}
