@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -184,6 +185,25 @@ final class Experiment {
         return Files.readAllLines(cluster.log(replica)).stream()
                 .filter(WRONG_STATE.asPredicate())
                 .toList();
+    }
+
+    /** The highest view that any replica is in. */
+    static long highestView(LocalCluster cluster, BftClient client) {
+        return cluster.config().replicas().stream()
+                .mapToLong(replica ->
+                        Patience.inspect(client, replica.id().value()).view().number())
+                .max()
+                .orElseThrow();
+    }
+
+    /** Prints and returns the lines in which the replicas have logged why they suspect a primary. */
+    static List<String> printSuspicions(LocalCluster cluster) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (ReplicaProcess replica : cluster.all()) {
+            replica.output().lines().filter(line -> line.contains(" suspects ")).forEach(lines::add);
+        }
+        lines.stream().sorted().forEach(line -> say("  %s", line));
+        return lines;
     }
 
     /** Memory of a process that is in use, in KiB, as Linux counts it; -1 where it cannot be told. */

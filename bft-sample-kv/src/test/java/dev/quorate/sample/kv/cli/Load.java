@@ -7,6 +7,7 @@ import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,20 @@ final class Load implements AutoCloseable {
     /** The same for as long as that holds. */
     void putWhile(BooleanSupplier goesOn, int valueBytes, int keys) throws InterruptedException {
         run(i -> goesOn.getAsBoolean(), put(valueBytes, keys));
+    }
+
+    /** Puts small values while the condition holds, and returns how many completed in a second. */
+    double rateWhile(BooleanSupplier goesOn) throws InterruptedException {
+        long before = completed();
+        long start = System.nanoTime();
+        putWhile(goesOn, 16, 100);
+        return (completed() - before) * 1e9 / (System.nanoTime() - start);
+    }
+
+    /** Puts small values for some time, and returns how many completed in a second. */
+    double rateFor(Duration time) throws InterruptedException {
+        long end = System.nanoTime() + time.toNanos();
+        return rateWhile(() -> System.nanoTime() - end < 0);
     }
 
     private IntFunction<CompletableFuture<Void>> put(int valueBytes, int keys) {
