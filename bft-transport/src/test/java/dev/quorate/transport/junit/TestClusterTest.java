@@ -60,6 +60,19 @@ class TestClusterTest {
         }
     }
 
+    @Test
+    void limitsOfLaterLevelsCanBeSet() {
+        try (TestCluster cluster = counters()
+                .limit(Limit.PRIMARY_TRIAL_SECONDS, 0)
+                .limit(Limit.MAX_CALL_READS, 7)
+                .manualStart()
+                .open()) {
+            assertThat(cluster.config().limits().changed())
+                    .containsEntry(Limit.PRIMARY_TRIAL_SECONDS, 0)
+                    .containsEntry(Limit.MAX_CALL_READS, 7);
+        }
+    }
+
     /** Its peers dial the last replica, and the epoch ends while it is away. */
     @Test
     @Tag("long")

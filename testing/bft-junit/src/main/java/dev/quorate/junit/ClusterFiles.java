@@ -3,6 +3,8 @@ package dev.quorate.junit;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.DurableWrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,10 +44,13 @@ final class ClusterFiles {
         List<String> addresses = Stream.generate(() -> Ports.HOST + ":" + nextPort())
                 .limit(plan.replicas())
                 .toList();
-        ClusterFolder.create(folder.path(), plan.choices(), addresses, plan.clients());
+        ClusterFolder.create(folder.path(), plan.choices().withLimits(Limits.defaults()), addresses, plan.clients());
+        // Some limits exist only at later levels than that of a new folder.
+        ClusterConfig config = folder.config()
+                .withVersions(Versions.newest())
+                .withLimits(plan.choices().limits());
         DurableWrite.FOLDER_FILE.replace(
-                folder.configFile(),
-                folder.config().withVersions(plan.versions()).toYaml());
+                folder.configFile(), config.withVersions(plan.versions()).toYaml());
         if (plan.administrators() > 0) {
             folder.addAdministrators(plan.administrators(), plan.administrators());
         }
