@@ -113,6 +113,8 @@ public final class ClientProtocol {
     private long lastInvocation;
     private long lastNumber;
     private View view;
+    /** The view when a probe was last answered. */
+    private View viewAtProbe;
 
     /** A new session. No other one of this client may have the same id; a clock reading will do, even a wrong one. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer) {
@@ -135,6 +137,7 @@ public final class ClientProtocol {
         this.config = config;
         n = config.n();
         view = config.epoch().firstView(n);
+        viewAtProbe = view;
         weakQuorum = quorums.weak();
         fastReads = config.fastReads();
         replyQuorum = parts.requestQuorum(quorums, fastReads);
@@ -449,10 +452,10 @@ public final class ClientProtocol {
     private void receive(Reply reply, List<ClientEffect> effects) {
         RequestId id = reply.request();
         if (complaints.isProbe(id)) {
-            // Ordinary replies show that the new primary has the requests. A probe's answer does not.
-            ReplicaId before = view.primary(n);
+            // Calls are late, and the last primary may have kept any of them to itself.
             believeView(reply);
-            if (!view.primary(n).equals(before)) {
+            if (!view.equals(viewAtProbe)) {
+                viewAtProbe = view;
                 outstanding.redirect(view.primary(n), effects);
             }
             complaints.onAnswer(reply.replica(), effects);

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -165,6 +167,20 @@ class ComplaintsTest {
                 .filteredOn(ClientEffect.Send.class::isInstance)
                 .singleElement()
                 .matches(effect -> ((ClientEffect.Send) effect).to().value() == 1);
+    }
+
+    @Test
+    void aLateRequestFollowsTheNewPrimaryEvenIfAnEarlierResultRevealedIt() {
+        note(client.invokes(1, "a"));
+        note(client.invokes(2, "b".repeat(32 << 10)));
+        view = 1;
+        RequestId first = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
+        IntStream.of(1, 2).forEach(replica -> note(client.repliesTo(replica, view, first, Result.ok(Bytes.EMPTY))));
+        effects.clear();
+
+        pass(250);
+
+        assertThat(effects).filteredOn(ClientEffect.Send.class::isInstance).hasSize(1);
     }
 
     @Test
