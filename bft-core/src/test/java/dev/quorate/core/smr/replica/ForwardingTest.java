@@ -84,9 +84,16 @@ class ForwardingTest extends TestParts {
         assertThat(sessionsIn(step(bare::enter))).hasSize(4);
     }
 
-    /** Request 2 of ever new sessions can never be ordered. Returns how many go out. */
+    @Test
+    void whatCannotBeOrderedYetStaysHere() {
+        assertThat(sessionsIn(step(() -> requests.onRequest(request(0, 1, 2))))).isEmpty();
+    }
+
+    /** Returns how many of a new session's hundred requests go out. */
     private int flood(int client) {
-        return sessionsIn(step(() -> repeat(100, () -> requests.onRequest(request(client, ++lastSession, 2)))))
+        lastSession++;
+        return sessionsIn(step(() -> IntStream.rangeClosed(1, 100)
+                        .forEach(number -> requests.onRequest(request(client, lastSession, number)))))
                 .size();
     }
 

@@ -114,6 +114,15 @@ class ModeStepsTest extends TestParts {
     }
 
     @Test
+    void aPrimaryThatOnlyInstallsTheFirstStateKeepsItsView() {
+        use(keys.renewedAt(seq(4)), new CommonParts());
+        parts.synchronizer.resume(new View(1), true);
+        parts.execution.beginInstall(seq(4), state());
+
+        assertThat(ticks(5).sent(ReqViewChange.class)).isEmpty();
+    }
+
+    @Test
     void executedBatchesShortenTheTimeoutAgain() {
         use(4, Limits.defaults());
         bare.inherit(new Carryover(

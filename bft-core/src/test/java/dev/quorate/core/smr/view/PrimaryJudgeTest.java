@@ -47,7 +47,7 @@ class PrimaryJudgeTest extends TestParts {
     }
 
     private boolean asksAfterRepeat(long session, long number) {
-        return asks(() -> judge.onRepeated(new Request(new RequestId(CLIENT, session, number), Bytes.EMPTY)));
+        return asks(() -> judge.onRepeated(new Request(new RequestId(CLIENT, session, number), Bytes.EMPTY), false));
     }
 
     @Test
