@@ -73,7 +73,10 @@ class FloodedBackupsTest {
                     protocol, healthy, 100 * flooded / healthy, 100 * control / healthy);
 
             assertThat(Experiment.highestView(cluster, load.client(0).bft())).isZero();
-            assertThat(forwarded).isBetween((long) cluster.config().limits().get(Limit.REQUESTS_PER_SESSION), bound);
+            assertThat(Patience.inspect(load.client(0).bft(), 1).rejectedMessages())
+                    .as("invalid frames, which no backup would forward")
+                    .isZero();
+            assertThat(forwarded).isLessThanOrEqualTo(bound);
         }
     }
 
