@@ -144,7 +144,7 @@ final class Complaints {
     }
 
     private Optional<Complaint> comparison() {
-        long usual = primaries.usual();
+        long usual = Math.min(primaries.usual(), primaries.latest());
         long best = primaries.best(times.now());
         long late = usual - Math.max(times.allowanceForLinks(), 2 * best);
         return late > 0

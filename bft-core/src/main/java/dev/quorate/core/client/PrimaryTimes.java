@@ -80,6 +80,11 @@ final class PrimaryTimes {
         return (long) calls.getAverage();
     }
 
+    /** The mean time of a call at the last review. Replicas remember only that long what their services took. */
+    long latest() {
+        return reviews.isEmpty() ? 0 : (long) reviews.getLast().getAverage();
+    }
+
     /** The lowest figure of the last {@code f} other primaries; 0 unless so many were measured lately. */
     long best(long now) {
         earlier.values().removeIf(figure -> now - figure.at() > expiry);

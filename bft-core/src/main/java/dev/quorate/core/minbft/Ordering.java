@@ -106,15 +106,19 @@ final class Ordering implements Proposer.Ordering {
 
     /**
      * The new primary passes over the first positions of its beginning, as far as it has seen them committed: each would cost every
-     * replica a UI. The others find the same votes in the streams, unless one of these is long, or holds more than they can read.
+     * replica a UI. The others find the same votes in the streams, unless one of these holds more than they can read. With a long
+     * stream and a fast USIG, proposing again takes less time.
      */
     void skipCommitted(Beginning beginning) {
         if (streams.all().stream().anyMatch(stream -> stream.capacity.isOverfull())) {
             return;
         }
-        boolean areShort = streams.all().stream().noneMatch(streams::isLong);
+        boolean isFetchingFaster =
+                !parts.synchronizer.hasTimeForUis(beginning.digests().size())
+                        || streams.all().stream().noneMatch(streams::isLong);
         for (SequenceNumber at = proposed(beginning.view()).next();
-                !at.isAfter(beginning.high()) && (!at.isAfter(parts.window.low()) || (areShort && isCommitted(at)));
+                !at.isAfter(beginning.high())
+                        && (!at.isAfter(parts.window.low()) || (isFetchingFaster && isCommitted(at)));
                 at = proposed.next()) {
             proposed = parts.window.endOf(at, beginning.demanded(at));
             proposedIn = beginning.view();

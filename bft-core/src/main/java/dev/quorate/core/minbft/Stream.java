@@ -5,6 +5,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Beginning;
+import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReplicaMessage;
@@ -45,7 +46,7 @@ final class Stream {
     private long start = 1;
     private long next = 1;
     private long paddingBytes;
-    private SequenceNumber highestVote = SequenceNumber.ZERO;
+
     /** The first message of the {@link #shownView}, without its batch. */
     Optional<Verified<? extends ReplicaMessage>> ofShownView = Optional.empty();
     /** The last VIEW-CHANGE before the start. */
@@ -173,9 +174,7 @@ final class Stream {
 
         if (counts) {
             sender.note(first.getValue().message(), first.getKey(), beginning);
-            highestVote = MinMessages.positionOf(first.getValue().message())
-                    .filter(at -> at.isAfter(highestVote))
-                    .orElse(highestVote);
+
         } else {
             idle.add(first.getKey());
         }
@@ -187,15 +186,24 @@ final class Stream {
         return paddingBytes;
     }
 
-    SequenceNumber highestVote() {
-        return highestVote;
+    /** The bytes of the batches here for which the sender of another stream has not voted. */
+    long bytesUnknownTo(Stream other) {
+        NavigableMap<Long, Verified<? extends ReplicaMessage>> unknown = new TreeMap<>(log);
+        for (Verified<? extends ReplicaMessage> said : other.log.values()) {
+            if (said.message() instanceof MinCommit vote
+                    && vote.prepare().replica().equals(of)) {
+                unknown.remove(vote.prepareUi().place());
+            }
+        }
+        return batchBytes(unknown);
     }
 
-    /** The bytes of the batches that the sender has proposed above a position. */
-    long bytesProposedAfter(SequenceNumber at) {
-        return log.values().stream()
-                .filter(said -> said.message() instanceof MinPrepare prepare
-                        && prepare.sequenceNumber().isAfter(at))
+    long batchBytes() {
+        return batchBytes(log);
+    }
+
+    private static long batchBytes(Map<Long, Verified<? extends ReplicaMessage>> messages) {
+        return messages.values().stream()
                 .mapToLong(said -> said.envelope().body().length())
                 .sum();
     }

@@ -8,6 +8,7 @@ import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.wire.Batches;
@@ -103,5 +104,32 @@ final class PaddingStepsTest extends Solo {
         assertThat(stored(on(begun(beginning(1, 0), 0, 1))))
                 .as("the BEGIN and the vote")
                 .hasSize(2);
+    }
+
+    @Test
+    void batchesOfAnOldViewAtPositionsThatOthersFilledMakeAStreamLong() {
+        start(2, 3);
+        wish(1, 0, 1);
+        on(viewChange(1, 1), newView(1, 0, 1, 2));
+        on(begun(beginning(1, 0), 1, 2));
+        for (int at = 1; at <= 3; at++) {
+            on(prepare(1, at, batch(at)));
+        }
+        // Replica 0 is still in view 0, and shows these to replica 2 alone.
+        for (int at = 1; at <= 3; at++) {
+            on(prepare(0, at, batch(10 + at, Cluster.START, 100_000)));
+        }
+        wish(2, 0, 1);
+        assertThat(named(on(viewChange(0, 2)))).isEmpty();
+    }
+
+    @Test
+    void aDeadBackupDoesNotMakeThePrimarysStreamLong() {
+        start(1, 3);
+        on(new Event.PeerDisconnected(id(2)));
+        for (int at = 1; at <= 3; at++) {
+            on(prepare(0, at, batch(at, Cluster.START, 100_000)));
+        }
+        assertThat(named(leavesAfterPadding(0))).containsExactly(id(0), id(1));
     }
 }

@@ -225,6 +225,8 @@ final class CheckpointOnDemandTest {
         }
         IntStream.of(all)
                 .forEach(replica -> assertThat(cluster.status(replica).view()).isEqualTo(View.ZERO));
+        IntStream.of(all)
+                .forEach(replica -> assertThat(cluster.executed(replica)).startsWith("a", "b"));
         return ticks;
     }
 
@@ -272,6 +274,7 @@ final class CheckpointOnDemandTest {
         "45, 90, false, true",
         "45, 40, false, false",
         "20, 40, true, true",
+        "45, 90, true, true",
         "45, 40, true, false"
     })
     void afterASlowSnapshotCallsHaveTheServiceForTwiceAsLong(
@@ -474,5 +477,20 @@ final class CheckpointOnDemandTest {
             most = Math.max(most, cluster.stored(1));
         }
         return most;
+    }
+
+    @Test
+    void aPrimaryWithASlowerServiceThatHoldsBackIsNotSilent() {
+        limits = LIMITS.with(Limit.CHECKPOINT_INTERVAL, 32).with(Limit.WINDOW, 128);
+        begin(Protocol.PBFT);
+        holdUp(20, () -> writeAndAskForCheckpoint("a"), all); // A cool-down of 40 ticks.
+        cluster.keepBusy(0, true);
+        write("small");
+        for (int i = 0; i < 10; i++) { // More than half of a section's 16 MiB.
+            cluster.request(1, "x".repeat(1_000_000), all);
+            cluster.run();
+        }
+        cluster.tick(12);
+        assertThat(cluster.notices(Notice.PrimarySuspected.class)).isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.Recent;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LongSummaryStatistics;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -47,13 +48,9 @@ final class ServiceLag {
         }
     }
 
-    /** The usual lag in milliseconds, rounded up. The longest one would let a single snapshot excuse every call. */
-    long millis() {
-        return 1
-                + (long) recentMillis.values().stream()
-                        .mapToLong(Long::longValue)
-                        .average()
-                        .orElse(0);
+    /** The recent lags in milliseconds, rounded up: the longest of each status interval. */
+    LongSummaryStatistics millis() {
+        return recentMillis.values().stream().mapToLong(lag -> lag + 1).summaryStatistics();
     }
 
     /** A status interval has passed. The service was given everything up to {@code given}, and is done up to {@code finished}. */

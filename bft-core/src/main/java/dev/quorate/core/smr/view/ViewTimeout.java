@@ -73,6 +73,10 @@ final class ViewTimeout {
         return UIS * uiMillis;
     }
 
+    boolean hasTimeForUis(int count) {
+        return 2 * uiMillis * count < millis();
+    }
+
     /** How long a NEW-VIEW may take. */
     Duration duration() {
         return Duration.ofMillis(millis());

@@ -136,4 +136,20 @@ class TrialsTest extends TestParts {
         use(4, SMALL);
         assertThat(reasons(100, 1)).isEmpty();
     }
+
+    @Test
+    void aRareExpensiveCallProvesNothing() {
+        reasons(100, 0);
+        enter(2); // The trial is used up.
+        for (int call = 0; call < 4; call++) {
+            serviceMillis = 0;
+            serve(19);
+            serviceMillis = 200;
+            serve(1);
+        }
+        serviceMillis = 0;
+        serve(5);
+        compare(205, 5);
+        assertThat(step(() -> serve(1)).notices(Notice.PrimarySuspected.class)).isEmpty();
+    }
 }
