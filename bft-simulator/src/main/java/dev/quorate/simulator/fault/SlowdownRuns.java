@@ -92,9 +92,11 @@ public final class SlowdownRuns {
 
     /** Whether this seed has slowdowns although nobody has asked for them. */
     public static boolean isDrawn(Seed seed, RunPlan plan) {
+        // A second liar makes such a run several times as expensive.
+        double share = plan.protocol().maxFaulty(plan.replicas()) > 1 ? SHARE_OF_RUNS / 3 : SHARE_OF_RUNS;
         boolean forTime = playsForTime(seed)
                 && plan.replicas() <= MAX_REPLICAS_FOR_TIME
-                && seed.stream("swarm: runs that play for time").chance(SHARE_OF_RUNS);
+                && seed.stream("swarm: runs that play for time").chance(share);
         return (forTime || hasPlainSlowdowns(seed))
                 && plan.replicas() <= MAX_REPLICAS
                 && !Strategies.add(seed, plan).hasStrategies();
