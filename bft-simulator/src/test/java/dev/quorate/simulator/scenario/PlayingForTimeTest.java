@@ -43,7 +43,7 @@ final class PlayingForTimeTest {
     private static final Duration MOMENT = Duration.ofMillis(50);
 
     /** More than a replica can fetch in a view timeout. */
-    private static final int PADDING = 4_000;
+    private static final int PADDING = 7_000;
 
     /** Replica 0 pads its stream for each correct primary in turn. In its own views it orders null batches, as fast as it may. */
     @Test
