@@ -173,7 +173,7 @@ final class Run {
     /** Clients keep calling until each replica could have been the primary, and the first one again. Returns whether the calls finish. */
     private boolean outlastsAllTenures(long patience) {
         long timeout = plan.limits().period(Limit.VIEW_TIMEOUT).toNanos();
-        while (world.now() < (plan.replicas() + 2) * Tenures.TIMEOUTS * timeout
+        while (world.now() < (plan.replicas() + 2L) * Tenures.TIMEOUTS * timeout
                 && world.violation().isEmpty()) {
             startLastRound(1);
             runUntil(world.now() + timeout / 4);

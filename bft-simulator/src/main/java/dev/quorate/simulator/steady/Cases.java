@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,10 +44,6 @@ final class Cases {
 
     private static final Case.Trial SLOW_SNAPSHOTS =
             new Case.Trial(Workload.of(5, 30), testbed -> testbed.holdUpServicesAtCheckpoints(2 * Testbed.SECOND));
-
-    /** As the manual advises for slow snapshots. A healthy cluster then takes none during the run. */
-    private static final UnaryOperator<Limits> RARE_CHECKPOINTS =
-            limits -> limits.with(Limit.WINDOW, 4096).with(Limit.CHECKPOINT_INTERVAL, 1024);
 
     private static final Goal MOST = Goal.keeps(60);
 
@@ -244,9 +239,14 @@ final class Cases {
                 MOST);
     }
 
+    /** As the manual advises for slow snapshots. A healthy cluster then takes none during the run. */
+    private static Limits rareCheckpoints(Limits limits) {
+        return limits.with(Limit.WINDOW, 4096).with(Limit.CHECKPOINT_INTERVAL, 1024);
+    }
+
     private static Case withRareSnapshots(String name, int snapshotSeconds, int seconds, Consumer<Testbed> fault) {
         Case.Trial healthy = new Case.Trial(
-                Workload.of(50, seconds).withLimits(RARE_CHECKPOINTS),
+                Workload.of(50, seconds).withLimits(Cases::rareCheckpoints),
                 testbed -> testbed.holdUpServicesAtCheckpoints(snapshotSeconds * Testbed.SECOND));
         return new Case(name, new Case.Trial(healthy.workload(), healthy.fault().andThen(fault)), healthy, MOST);
     }

@@ -67,7 +67,7 @@ final class SkippedTurnsTest {
     void hiddenBatchesCostNoCorrectPrimaryItsView(int batches) {
         Batch large = batchOf(1_000_000);
         for (int i = 0; i < batches; i++) {
-            faulty.send(prepare(0, ++position + i / 16 * 48, large), 1);
+            faulty.send(prepare(0, ++position + i / 16 * 48L, large), 1);
         }
         resign(0, 1);
         run(2_500);
