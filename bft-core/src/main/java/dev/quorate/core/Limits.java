@@ -160,7 +160,7 @@ public final class Limits {
         return Math.max(next, Math.min(next * get(Limit.REQUESTS_PER_SESSION), PENDING_BYTES));
     }
 
-    /** The same for all clients together. */
+    /** How many bytes of all clients' requests may wait at a replica. */
     public long pendingBytes() {
         return FULL_CLIENTS * Math.max(pendingBytesPerClient(), PENDING_BYTES);
     }

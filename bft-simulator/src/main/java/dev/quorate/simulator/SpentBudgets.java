@@ -48,6 +48,9 @@ final class SpentBudgets {
 
     /** Returns what went wrong, if anything. Afterwards the budgets are raised, and the calls still have to finish. */
     Optional<Violation> run(Stepper stepper) {
+        // A backup may still forward the large requests of a faulty client, one by one.
+        stepper.runUntil(
+                world.now() + DURATION_NANOS, () -> statuses().allMatch(status -> status.pendingRequests() == 0));
         stepper.runUntil(
                 world.now()
                         + RETRIES_TO_SETTLE

@@ -152,7 +152,9 @@ final class Tenures {
 
     /** Whether all correct members are in the epoch, no fault can have left its mark on this view, and the timeout is long enough. */
     private boolean isTimely() {
-        long disturbed = Math.max(restartNanos, calmSinceNanos.getAsLong());
+        long disturbed = Math.max(
+                restartNanos,
+                Math.max(calmSinceNanos.getAsLong(), world.network().settledNanos()));
         return !isStopped
                 && (disturbed == 0 || sinceNanos > disturbed + settlingNanos())
                 && correctMembers().allMatch(this::isInEpoch)

@@ -121,7 +121,7 @@ public final class ClientProtocol {
         this(config, self, session, sealer, new ClientParts());
     }
 
-    /** The same with some parts replaced, for simulations. */
+    /** Creates a client with some parts replaced, for simulations. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer, ClientParts parts) {
         this.self = self;
         this.session = session;

@@ -83,7 +83,7 @@ public sealed interface Event {
             handovers = Collections.unmodifiableNavigableMap(new TreeMap<>(handovers));
         }
 
-        /** The same with these handovers. */
+        /** This memory with these handovers. */
         public Recovered with(NavigableMap<Long, List<Bytes>> earlier) {
             return new Recovered(states, records, hasLostStore, first, metadata, carryover, earlier);
         }

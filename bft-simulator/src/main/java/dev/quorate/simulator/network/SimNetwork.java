@@ -21,6 +21,10 @@ public final class SimNetwork {
     private final int replicas;
     private final List<Link> links = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
+    /** The latest arrival of all frames, and of those that were sent before the links last changed their speed. */
+    private long lastArrivalNanos;
+
+    private long settledNanos;
     private LinkConditions conditions = LinkConditions.timely();
     private BiPredicate<Packet, Peer> interceptor = (packet, to) -> false;
 
@@ -84,7 +88,14 @@ public final class SimNetwork {
 
     private void deliverLater(Link link, Packet packet, Peer to) {
         long sentAt = scheduler.now();
-        scheduler.at(link.arrival(conditions, sentAt, packet.frame().length()), () -> node(to).receive(packet, sentAt));
+        long arrival = link.arrival(conditions, sentAt, packet.frame().length());
+        lastArrivalNanos = Math.max(lastArrivalNanos, arrival);
+        scheduler.at(arrival, () -> node(to).receive(packet, sentAt));
+    }
+
+    /** Until this time, frames may wait behind one that a link has delayed before it healed. */
+    public long settledNanos() {
+        return settledNanos;
     }
 
     /** Notes that a packet did not arrive. */
@@ -101,6 +112,7 @@ public final class SimNetwork {
 
     /** How all links treat frames from now on. */
     public void setConditions(LinkConditions conditions) {
+        settledNanos = conditions.equals(this.conditions) ? settledNanos : lastArrivalNanos;
         this.conditions = conditions;
     }
 
@@ -137,6 +149,7 @@ public final class SimNetwork {
     /** Makes a link slower by a factor; 1 is its usual speed. */
     public void slow(Peer from, Peer to, int factor) {
         link(from, to).setSlowness(factor);
+        settledNanos = lastArrivalNanos;
     }
 
     /** Makes a link lose at least this share of frames; 0 is its usual loss. */
@@ -147,6 +160,7 @@ public final class SimNetwork {
     /** Lets a link carry no more than so many bytes in a millisecond; 0 for any number. */
     public void narrow(Peer from, Peer to, int bytesPerMilli) {
         link(from, to).setWidth(bytesPerMilli);
+        settledNanos = lastArrivalNanos;
     }
 
     /** Tells both ends that they are connected again. */

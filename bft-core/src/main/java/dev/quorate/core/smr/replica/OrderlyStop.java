@@ -18,9 +18,8 @@ import dev.quorate.core.wire.Sealer;
 
 /**
  * Lets a replica stop with nothing to replay, so that it can start again with another version of its service. It asks the primary
- * to {@linkplain CheckpointPolicy fill} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
+ * to {@linkplain CheckpointPolicy pad} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
  * then {@link ReplayCheck} guards the replay.
- *
  */
 final class OrderlyStop {
     private final ReplicaId self;
