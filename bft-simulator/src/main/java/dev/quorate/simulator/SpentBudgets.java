@@ -48,7 +48,7 @@ final class SpentBudgets {
 
     /** Returns what went wrong, if anything. Afterwards the budgets are raised, and the calls still have to finish. */
     Optional<Violation> run(Stepper stepper) {
-        // A backup may still forward the large requests of a faulty client, one by one.
+        // A backup may still forward what faulty clients have left, as its budget permits.
         stepper.runUntil(
                 world.now() + DURATION_NANOS, () -> statuses().allMatch(status -> status.pendingRequests() == 0));
         stepper.runUntil(
