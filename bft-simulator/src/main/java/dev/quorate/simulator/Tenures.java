@@ -147,7 +147,7 @@ final class Tenures {
     /** After a renewal, the first primary has no tenure, and the second may have only the rest of one. */
     private boolean isInterrupted() {
         return config.epoch().renewals() > 0
-                && correctMembers().map(places::get).allMatch(place -> place.moves() < 2);
+                && correctMembers().map(places::get).anyMatch(place -> place.moves() < 2);
     }
 
     /** Whether all correct members are in the epoch, no fault can have left its mark on this view, and the timeout is long enough. */
