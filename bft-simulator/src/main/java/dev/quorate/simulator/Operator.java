@@ -28,6 +28,8 @@ import java.util.TreeMap;
 /** Changes the configuration of a run's cluster, one change after the other, and starts the replicas and clients that join. */
 final class Operator implements SimNetwork.Node {
     private static final long ASK_AGAIN_NANOS = 500_000_000;
+    /** Where a call takes longer than that, the copies of a change would pile up, and never let the cluster become idle. */
+    private static final int MOST_OPEN = 16;
 
     private final World world;
     private final Keyring keyring;
@@ -46,6 +48,7 @@ final class Operator implements SimNetwork.Node {
     private int newClient;
 
     private long lastTicket;
+    private long endedTickets;
 
     /** The changes that its client waits for, by ticket. */
     private final Map<Long, ClusterConfig> awaited = new TreeMap<>();
@@ -88,6 +91,7 @@ final class Operator implements SimNetwork.Node {
     }
 
     private void ended(long ticket, Optional<Result> result) {
+        endedTickets++;
         ClusterConfig wanted = awaited.remove(ticket);
         if (waits
                 && result.filter(answer -> answer.outcome() == Result.Outcome.OK)
@@ -175,6 +179,9 @@ final class Operator implements SimNetwork.Node {
     }
 
     private void send(ClusterConfig before, ClusterConfig next) {
+        if (lastTicket - endedTickets >= MOST_OPEN) {
+            return;
+        }
         lastTicket++;
         SignedChange change = SignedChange.of(before, next, administrators(before));
         if (waits) {
