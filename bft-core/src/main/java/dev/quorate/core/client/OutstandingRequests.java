@@ -202,10 +202,10 @@ final class OutstandingRequests {
         resendLost(effects);
     }
 
-    /** Sends what is in flight to a new primary. The last one passes it on only if it is correct. */
+    /** Sends what is in flight to a new primary. The last ones pass it on only if they are correct. */
     void redirect(ReplicaId primary, List<ClientEffect> effects) {
         for (Outstanding request : byNumber.values()) {
-            if (request.state == State.IN_FLIGHT && !request.wasResent) {
+            if (request.state == State.IN_FLIGHT) {
                 request.wasResent = true;
                 request.sentAt = times.now();
                 effects.add(new ClientEffect.Send(primary, request.request));

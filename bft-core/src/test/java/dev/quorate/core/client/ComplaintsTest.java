@@ -184,6 +184,19 @@ class ComplaintsTest {
     }
 
     @Test
+    void aLateRequestFollowsEachNewPrimary() {
+        note(client.invokes(1, "a".repeat(64 << 10)));
+        view = 1;
+        pass(350);
+        view = 2;
+        effects.clear();
+
+        pass(100);
+
+        assertThat(effects).filteredOn(ClientEffect.Send.class::isInstance).hasSize(1);
+    }
+
+    @Test
     void theRetransmissionTimerFollowsSlowCallsUntilTheEstimateExpires() {
         calls(20, 300);
         effects.clear();
