@@ -126,7 +126,7 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void aReplicaThatJoinsLateHasItsTimeToCatchUp() {
-        run(mild(MINBFT).manyChanges(), 86940);
+        run(mild(MINBFT).manyChanges(), 397801);
 
         Began lastChange = all(Began.class)
                 .max(comparingLong(began -> began.config().epoch().number()))
