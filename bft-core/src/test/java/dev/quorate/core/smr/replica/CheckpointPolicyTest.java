@@ -99,4 +99,20 @@ class CheckpointPolicyTest extends TestParts {
 
         assertThat(policy.holdsBack(BULK, seq(5))).isFalse();
     }
+
+    @Test
+    void aBulkRequestThatIsHeldBackHidesNoSilenceTowardsOthers() {
+        call(BULK, 2 << 20);
+        serve(1);
+        parts.pool.offer(request(BULK.value(), 1, 1), 0);
+        parts.pool.tick();
+        parts.pool.offer(request(0, 1, 1), 0);
+
+        repeat((int) parts.synchronizer.timeoutTicks() + 2, () -> {
+            parts.pool.tick();
+            parts.waits.onTick();
+        });
+
+        assertThat(parts.synchronizer.suspectsAlone()).isTrue();
+    }
 }
