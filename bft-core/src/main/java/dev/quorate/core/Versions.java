@@ -45,7 +45,11 @@ public record Versions(int level, int service) {
         /** Level 4: the configuration's text ends with a required key in every epoch, so that a text that was cut short is refused. */
         REQUIRED_LAST_KEY(4),
         /** Level 4: clients compare a primary with its predecessors. */
-        COMPARED_PRIMARIES(4);
+        COMPARED_PRIMARIES(4),
+        /** Level 4: a record that binds nobody is synced with the next one that does. An earlier release would vote again after a crash. */
+        DEFERRED_SYNCS(4),
+        /** Level 4: the primary of PBFT leaves the replies to its backups. */
+        SPARED_REPLIES(4);
 
         private final int level;
 

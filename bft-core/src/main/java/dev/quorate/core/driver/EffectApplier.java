@@ -1,9 +1,11 @@
 package dev.quorate.core.driver;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.storage.Durability;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,9 +21,17 @@ final class EffectApplier {
     private final TimerQueue<TimerId> timers;
     private final EffectQueue effects;
     private final boolean storeMayBlock;
+    private final long statusIntervalNanos;
 
     private long replyBytes;
     private boolean mayBlock;
+    private boolean hasSlowWork;
+    // The records that wait.
+    private int records;
+    private long recordBytes;
+    /** When written records have to be synced, if there are any. */
+    private long syncDueNanos;
+
     private Optional<Effect.EndEpoch> end = Optional.empty();
 
     EffectApplier(ReplicaDriver driver, Rounds rounds, Network network, TimerQueue<TimerId> timers) {
@@ -30,7 +40,13 @@ final class EffectApplier {
         this.rounds = rounds;
         this.network = network;
         this.timers = timers;
-        this.effects = new EffectQueue(driver.lifecycle(), this::await, this::carryOut);
+        this.effects = new EffectQueue(new Log(), this::await, this::carryOut);
+        this.statusIntervalNanos = rounds.epoch()
+                .membership()
+                .config()
+                .limits()
+                .period(Limit.STATUS_INTERVAL)
+                .toNanos();
         this.storeMayBlock = driver.lifecycle().durability().orElse(Durability.MEMORY) != Durability.MEMORY;
     }
 
@@ -40,16 +56,39 @@ final class EffectApplier {
         for (Effect effect : wanted) {
             if (effect instanceof Effect.SendToClient reply) {
                 replyBytes += reply.reply().frame().length();
+            } else if (effect instanceof Effect.Persist record) {
+                records++;
+                recordBytes += record.record().length();
+                mayBlock |= storeMayBlock;
+            } else {
+                mayBlock |= effects.hasUnsynced() && EffectQueue.needsSync(effect);
+                hasSlowWork |= effect instanceof Effect.Discard
+                        ? storeMayBlock
+                        : effect instanceof Effect.RenewUsig || effect instanceof Effect.EndEpoch;
             }
-            mayBlock |= isForStoreOnly(effect)
-                    ? storeMayBlock
-                    : effect instanceof Effect.RenewUsig || effect instanceof Effect.EndEpoch;
         }
+    }
+
+    /** A record that binds nobody waits for its sync no longer than a status interval. */
+    void syncIfDue(long nowNanos) {
+        if (nanosToSync(nowNanos) == 0) {
+            effects.requestSync();
+            mayBlock = true;
+        }
+    }
+
+    long nanosToSync(long nowNanos) {
+        return effects.hasUnsynced() ? Math.max(0, syncDueNanos - nowNanos) : Long.MAX_VALUE;
     }
 
     /** Whether {@link #apply} may have to wait for a disk, a device or a lock. */
     boolean mayBlock() {
-        return mayBlock;
+        return mayBlock || hasSlowWork;
+    }
+
+    /** Whether {@link #apply} may have to wait for more than a write and a sync of the log. */
+    boolean mayTakeLong() {
+        return hasSlowWork || (mayBlock && !driver.lifecycle().hasCapacity(records, recordBytes));
     }
 
     /** Whether the queued effects should be applied before anything more is handled. */
@@ -61,6 +100,9 @@ final class EffectApplier {
     void apply() {
         replyBytes = 0;
         mayBlock = false;
+        hasSlowWork = false;
+        records = 0;
+        recordBytes = 0;
         effects.apply();
     }
 
@@ -124,5 +166,33 @@ final class EffectApplier {
 
     private static boolean isForStoreOnly(Effect effect) {
         return effect instanceof Effect.Persist || effect instanceof Effect.Discard;
+    }
+
+    /** The store, with what a round adds to its steps. */
+    private final class Log implements EffectQueue.Store {
+        @Override
+        public void persist(List<Effect.Persist> group) throws IOException {
+            if (!effects.hasUnsynced()) {
+                syncDueNanos = host.nanoTime() + statusIntervalNanos;
+            }
+            driver.lifecycle().persist(group);
+        }
+
+        @Override
+        public boolean defersSyncs() {
+            return driver.lifecycle().defersSyncs();
+        }
+
+        /** Peers work on what was sent while this replica waits for its disk. */
+        @Override
+        public void sync() throws IOException {
+            network.flush();
+            driver.lifecycle().sync();
+        }
+
+        @Override
+        public void discard(Effect.Discard discard) throws IOException {
+            driver.lifecycle().discard(discard);
+        }
     }
 }

@@ -3,16 +3,22 @@ package dev.quorate.core.driver;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Prepare;
 import dev.quorate.core.runtime.Handovers;
+import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Takes the frames that one channel brings in one epoch. For one thread at a time, which may be any. */
 public final class Inbox {
     private static final long TELL_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Bounds the signatures that a peer can leave to the rounds at a time. */
+    private static final int MOST_DEFERRED = 8;
 
     /** An authenticated channel to a replica or a client. */
     public interface Channel {
@@ -24,6 +30,9 @@ public final class Inbox {
 
         /** The protocol has handled a message that came over this channel. */
         default void handled(Verified<? extends Message> message) {}
+
+        /** A round has dropped a {@linkplain Inbox#defer deferred} frame: for this reason, or because it was not needed. */
+        default void dropped(Bytes frame, Optional<Validation.Rejected> reason) {}
     }
 
     private final Rounds rounds;
@@ -34,6 +43,8 @@ public final class Inbox {
     private volatile Handovers.Ended told;
 
     private volatile long toldNanos;
+    private final AtomicInteger deferred = new AtomicInteger();
+    private volatile boolean hasForged;
 
     Inbox(Rounds rounds, Host host, Channel channel) {
         this.rounds = rounds;
@@ -43,11 +54,49 @@ public final class Inbox {
 
     /** Validates a frame, and queues its message. It does not {@linkplain Host#wake wake} the host, which knows that it has called. */
     public Validation receive(Bytes frame) {
-        Validation validation = screen(frame, rounds.epoch().core().validator().validate(frame, channel.peer()));
+        Validation validation = screen(frame, validator().validate(frame, channel.peer()));
         if (validation instanceof Validation.Accepted accepted) {
             add(accepted.message());
         }
         return validation;
+    }
+
+    /**
+     * Queues a peer's own PREPARE without verifying it: the round does that if the vote counts. A host calls this first where the same
+     * thread is going to run the round.
+     *
+     * @return false if the frame has to be {@linkplain #receive received}
+     */
+    public boolean defer(Bytes frame) {
+        if (hasForged || deferred.get() == MOST_DEFERRED) {
+            return false;
+        }
+        Optional<Prepare> claimed = validator().claimedPrepare(frame, channel.peer());
+        if (claimed.isPresent()) {
+            deferred.incrementAndGet();
+            rounds.add(new Work.Unverified(claimed.get(), frame, this), true);
+        }
+        return claimed.isPresent();
+    }
+
+    /** The turn of a deferred frame has come. Returns its message if that is needed and valid. For the rounds. */
+    Optional<Work.Received> settle(Bytes frame, boolean isSurplus) {
+        deferred.decrementAndGet();
+        if (isSurplus) {
+            channel.dropped(frame, Optional.empty());
+            return Optional.empty();
+        }
+        Validation validation = validator().validate(frame, channel.peer());
+        if (validation instanceof Validation.Accepted accepted) {
+            return Optional.of(new Work.Received(accepted.message(), channel));
+        }
+        hasForged = true;
+        channel.dropped(frame, Optional.of((Validation.Rejected) validation));
+        return Optional.empty();
+    }
+
+    private MessageValidator validator() {
+        return rounds.epoch().core().validator();
     }
 
     /** The second step of {@link #receive}: refuses what is meant for clients, and answers a peer that is in an earlier epoch. */

@@ -5,7 +5,7 @@ import java.io.IOException;
 
 /** The kinds of work that may block, and that a driver therefore gives to its {@link Host}. */
 public enum Job {
-    /** Appends records to the store and syncs them, or discards old ones. */
+    /** Appends records to the store, syncs them, or discards old ones. */
     WRITE_LOG(Lane.ROUNDS),
     /** Begins a generation of the USIG. */
     RENEW_USIG(Lane.ROUNDS),

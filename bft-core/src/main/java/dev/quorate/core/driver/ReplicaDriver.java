@@ -101,6 +101,11 @@ public final class ReplicaDriver {
         return rounds.effectsMayBlock();
     }
 
+    /** Whether {@link #applyEffects} may block for longer than a write and a sync of the log take. */
+    public boolean effectsMayTakeLong() {
+        return rounds.effectsMayTakeLong();
+    }
+
     /** The second half of a round. If that ends the epoch, the driver connects and begins again. */
     public void applyEffects() {
         rounds.applyEffects();

@@ -236,6 +236,7 @@ public final class Rounds {
         boolean isBusy = takeFrom(urgent, most);
         isBusy |= takeFrom(normal, Math.max(1, most / 2));
         isBusy |= fireTimers();
+        applier.syncIfDue(roundNanos);
         if (isBusy) {
             // At the end of each round, even if something came meanwhile: under load it always does.
             handle(new Event.Drained(host.wallClockMillis()));
@@ -257,6 +258,10 @@ public final class Rounds {
     private void take(Work work) {
         if (work instanceof Work.Received received) {
             take(received.message(), received.source());
+        } else if (work instanceof Work.Unverified vote) {
+            vote.inbox()
+                    .settle(vote.frame(), protocol.isSurplus(vote.claimed()))
+                    .ifPresent(this::take);
         } else if (work instanceof Work.Happened happened) {
             if (happened.event() instanceof Event.PeerDisconnected lost) {
                 driver.health().judge().lost(lost.peer(), roundNanos);
@@ -335,6 +340,10 @@ public final class Rounds {
         return applier.mayBlock();
     }
 
+    boolean effectsMayTakeLong() {
+        return applier.mayTakeLong();
+    }
+
     /** The second half of a round. */
     void applyEffects() {
         if (!isWaiting) {
@@ -374,7 +383,10 @@ public final class Rounds {
 
     long nextDueNanos() {
         long now = host.nanoTime();
-        return now + (isWaiting ? LONGEST_WAIT_NANOS : timers.nanosToNext(now, LONGEST_WAIT_NANOS));
+        return now
+                + (isWaiting
+                        ? LONGEST_WAIT_NANOS
+                        : Math.min(applier.nanosToSync(now), timers.nanosToNext(now, LONGEST_WAIT_NANOS)));
     }
 
     private void updateStatus() {

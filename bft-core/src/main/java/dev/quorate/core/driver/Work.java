@@ -1,15 +1,20 @@
 package dev.quorate.core.driver;
 
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Prepare;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /** What waits for a round. */
 sealed interface Work {
     /** A valid message. */
     record Received(Verified<? extends Message> message, Inbox.Channel source) implements Work {}
+
+    /** A PREPARE that is verified only if it counts. */
+    record Unverified(Prepare claimed, Bytes frame, Inbox inbox) implements Work {}
 
     /**
      * Anything else that the protocol has to know.

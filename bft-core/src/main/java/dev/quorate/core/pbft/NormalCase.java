@@ -6,7 +6,6 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Commit;
-import dev.quorate.core.message.Message;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.PreparedCertificate;
@@ -18,6 +17,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.FutureMessages;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.replica.ProposedBytes;
+import dev.quorate.core.smr.replica.Proposer;
 import dev.quorate.core.smr.replica.ValuesCheck;
 import dev.quorate.core.smr.view.Suspicion;
 import dev.quorate.core.wire.Verified;
@@ -28,7 +28,7 @@ import java.util.Optional;
  * The three phases that order a batch (Castro and Liskov 1999, section 4.2, "normal-case operation"). A replica handles
  * its own messages like those of its peers, in the same step: one path counts votes.
  */
-final class NormalCase {
+final class NormalCase implements Proposer.Ordering {
     private static final String OLD_COPY =
             "it has voted for two batches at one position. Its store is an old copy, or it ran"
                     + " elsewhere in the meantime. Delete its store, and start it again: then it rejoins";
@@ -37,19 +37,28 @@ final class NormalCase {
     private final FutureMessages future;
     private final ValuesCheck values;
     private final ProposedBytes proposed;
+    private final Abstention abstention;
 
-    NormalCase(PbftState state, FutureMessages future, ValuesCheck values, ProposedBytes proposed) {
+    NormalCase(
+            PbftState state, FutureMessages future, ValuesCheck values, ProposedBytes proposed, Abstention abstention) {
+        this.abstention = abstention;
         this.proposed = proposed;
         this.state = state;
         this.future = future;
         this.values = values;
     }
 
+    @Override
+    public boolean isReady() {
+        return abstention.permitsProposals();
+    }
+
     /** Phase 1 at the primary: proposes {@code batch} at {@code at}. */
-    void propose(SequenceNumber at, Batch batch) {
+    @Override
+    public void propose(SequenceNumber at, Batch batch) {
         Verified<PrePrepare> proposal =
                 state.sealer.seal(new PrePrepare(state.self, state.view(), at, batch.digest(), Optional.of(batch)));
-        state.effects.add(new Effect.Persist(at, proposal.frame()));
+        storeProposal(proposal);
         state.log.slot(at).stored = true;
         state.effects.add(new Effect.Broadcast(proposal));
         onPrePrepare(proposal);
@@ -109,7 +118,7 @@ final class NormalCase {
             return;
         }
         Optional<Batch> batch = slot.batch(slot.proposal.message().digest());
-        if (batch.isPresent() && slot.ownPrepare == null && !state.isPrimary() && mayVote(slot)) {
+        if (batch.isPresent() && slot.ownPrepare == null && mayPrepare(slot)) {
             boolean proposedAgain = slot.proposalFrame == null;
             boolean known = batch.get().digest().equals(slot.decided);
             switch (known
@@ -128,6 +137,10 @@ final class NormalCase {
         progress(slot);
     }
 
+    private boolean mayPrepare(Slot slot) {
+        return !state.isPrimary() && mayVote(slot) && abstention.permitsPrepare(slot.sequenceNumber);
+    }
+
     /** Stable positions need no more votes, and after a restart this replica no longer knows how it voted there. */
     private boolean mayVote(Slot slot) {
         return state.mayVote() && state.window.contains(slot.sequenceNumber);
@@ -141,22 +154,24 @@ final class NormalCase {
         onPrepare(slot.ownPrepare);
     }
 
-    /** Stores the proposal and its batch. Both must be on disk before the vote is sent. */
+    /** Stores the proposal and its batch. The PREPARE does not wait for their sync: see {@link Doubt}. */
     private void store(Slot slot) {
         if (slot.stored) {
             return;
         }
         slot.stored = true;
-        if (slot.proposalFrame != null) {
-            persist(slot, slot.proposalFrame);
-        } else {
-            Batch batch = slot.batch(slot.proposal.message().digest()).orElseThrow();
-            persist(slot, state.sealer.quote(slot.proposal, batch));
-        }
+        Verified<PrePrepare> whole = slot.proposalFrame != null
+                ? slot.proposalFrame
+                : state.sealer.quote(
+                        slot.proposal,
+                        slot.batch(slot.proposal.message().digest()).orElseThrow());
+        storeProposal(whole);
     }
 
-    private void persist(Slot slot, Verified<? extends Message> record) {
-        state.effects.add(new Effect.Persist(slot.sequenceNumber, record.frame()));
+    /** A proposal binds only where the primary alone is a quorum, so that the proposal is the prepared certificate. */
+    private void storeProposal(Verified<PrePrepare> proposal) {
+        state.effects.add(new Effect.Persist(
+                proposal.message().sequenceNumber(), proposal.frame(), state.quorums.certificate() == 1));
     }
 
     /** Does not vote; but if enough others do, the batch is committed here, too. */
@@ -223,6 +238,16 @@ final class NormalCase {
             Slot slot = state.log.slot(prepare.sequenceNumber());
             count(slot, slot.prepares, prepare.digest(), received);
         }
+    }
+
+    /** Whether the batch has prepared here without this vote, and the vote contradicts nothing. */
+    boolean isSurplus(Prepare claimed) {
+        Slot slot = state.log.find(claimed.sequenceNumber()).orElse(null);
+        return slot != null
+                && slot.prepared
+                && slot.proposal.message().view().equals(claimed.view())
+                && !slot.contradicts(claimed.digest())
+                && slot.prepares.voteOf(claimed.replica()) == null;
     }
 
     /** Phase 3: collects the COMMITs of replicas that have prepared. */
@@ -325,10 +350,13 @@ final class NormalCase {
             return;
         }
         // The certificate goes to disk before the COMMIT leaves: a view change after a restart has to show it.
+        // Effects keep their order, so all that follows from counting the own COMMIT waits, too.
         store(slot);
         if (!slot.storedPrepared) {
             slot.storedPrepared = true;
-            slot.prepares.votes(digest).forEach(prepare -> persist(slot, prepare));
+            slot.prepares
+                    .votes(digest)
+                    .forEach(prepare -> state.effects.add(new Effect.Persist(slot.sequenceNumber, prepare.frame())));
         }
         slot.ownCommit = state.sealer.seal(new Commit(state.self, state.view(), slot.sequenceNumber, digest));
         state.effects.add(new Effect.Broadcast(slot.ownCommit));

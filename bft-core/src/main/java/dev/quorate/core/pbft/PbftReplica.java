@@ -1,6 +1,7 @@
 package dev.quorate.core.pbft;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -38,6 +39,8 @@ public final class PbftReplica extends BaseReplica {
     private final PbftState state;
     private final RequestHandler requests;
     private final NormalCase normalCase;
+    private final Abstention abstention;
+    private final Epoch epoch;
     private final ViewChangeHandler viewChanges;
     private final PreparedBatches prepared;
     private final Proposer proposer;
@@ -56,8 +59,10 @@ public final class PbftReplica extends BaseReplica {
         int largest = config.limits().maxBatchMessageBytes();
         future = new FutureMessages(largest, parts.effects);
         ProposedBytes proposed = new ProposedBytes(config.limits());
-        normalCase = new NormalCase(state, future, new ValuesCheck(parts, predicts), proposed);
-        proposer = new Proposer(parts, predicts, proposed, normalCase::propose);
+        epoch = config.epoch();
+        abstention = new Abstention(state);
+        normalCase = new NormalCase(state, future, new ValuesCheck(parts, predicts), proposed, abstention);
+        proposer = new Proposer(parts, predicts, proposed, normalCase);
         prepared = new PreparedBatches(state);
         viewChanges = new ViewChangeHandler(state, normalCase, proposer, replaced.outcomes(), prepared);
         statuses = new StatusHandler(state, viewChanges);
@@ -128,6 +133,7 @@ public final class PbftReplica extends BaseReplica {
 
     @Override
     protected void replay(Event.Recovered memory) {
+        Doubt.in(memory.metadata(), epoch).ifPresent(abstention::recall);
         new Restart(state, normalCase, viewChanges).replay(memory.records());
     }
 
@@ -139,6 +145,7 @@ public final class PbftReplica extends BaseReplica {
     @Override
     protected void tick() {
         normalCase.onTick();
+        abstention.onTick();
         prepared.onTick();
         fetchMissing();
     }
@@ -146,6 +153,11 @@ public final class PbftReplica extends BaseReplica {
     @Override
     protected void endTick() {
         statuses.onTick();
+    }
+
+    @Override
+    public boolean isSurplus(Prepare claimed) {
+        return normalCase.isSurplus(claimed);
     }
 
     @Override

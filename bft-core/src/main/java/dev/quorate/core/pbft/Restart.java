@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * Brings a replica back to where it was, from its records: the view, what prepared in any view, and what was accepted
  * in the current one. Nothing else binds it. Its peers resend their other messages.
  *
- * <p>A record is the frame of a message: a PRE-PREPARE that this replica voted for or proposed, with its batch; the
+ * <p>A record is the frame of a message: a PRE-PREPARE that this replica voted for, prepared or proposed, with its batch; the
  * PREPAREs with which it prepared; its own VIEW-CHANGE; the NEW-VIEW of a view that it entered.
  */
 final class Restart {

@@ -162,7 +162,10 @@ final class StatusHandler implements Retransmission.Progress {
     }
 
     private boolean mayLackProposal(ReplicaId peer, Slot slot) {
-        return slot.proposalFrame != null && slot.prepares.voteOf(peer) == null && !peer.equals(state.parts.primary());
+        return slot.proposalFrame != null
+                && slot.prepares.voteOf(peer) == null
+                && slot.commits.voteOf(peer) == null
+                && !peer.equals(state.parts.primary());
     }
 
     /** Returns false if the peer's credit or budget is used up. */

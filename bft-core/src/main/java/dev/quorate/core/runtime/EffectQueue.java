@@ -10,16 +10,19 @@ import java.util.function.Consumer;
 
 /**
  * Applies a replica's effects in their order, in production as in a simulation. Effects that follow a record wait until
- * the record is durable, and one sync serves all records that wait when it begins. If the store fails, no waiting
+ * the record is written, and if it {@linkplain Effect.Persist#binds binds} until it is durable. One sync serves all records that wait when it begins. If the store fails, no waiting
  * effect is ever applied. For one thread.
  */
 public final class EffectQueue {
-    /**
-     * Stores a replica's binding records. Every method returns once its changes are as durable as the store promises.
-     */
+    /** Stores a replica's records. */
     public interface Store {
-        /** Keeps all of the records, in this order, with one sync. */
+        /** Appends the records in this order. Unless the store {@link #defersSyncs}, they are then as durable as it promises. */
         void persist(List<Effect.Persist> records) throws IOException;
+
+        boolean defersSyncs();
+
+        /** Makes all records durable, if the store {@link #defersSyncs}. */
+        void sync() throws IOException;
 
         /** Forgets what is not needed any more. */
         void discard(Effect.Discard discard) throws IOException;
@@ -42,13 +45,16 @@ public final class EffectQueue {
     private final Waiting waiting;
     private final Consumer<Effect> carryOut;
     private final Deque<Effect> queue = new ArrayDeque<>();
-    /** How many of the first records in the queue are durable. */
-    private int durable;
+    /** How many of the first records in the queue are written. */
+    private int written;
+
+    private boolean hasUnsynced;
+    private boolean wantsSync;
 
     private boolean storeIsBusy;
     private boolean applying;
 
-    /** @param carryOut completes an effect; any part that has to be stored is durable by then */
+    /** @param carryOut completes an effect; a record is written by then, and perhaps not yet synced */
     public EffectQueue(Store store, Waiting waiting, Consumer<Effect> carryOut) {
         this.store = store;
         this.waiting = waiting;
@@ -81,6 +87,23 @@ public final class EffectQueue {
         carryOut.accept(halt);
     }
 
+    /** Whether a loss of power may cost records. */
+    public boolean hasUnsynced() {
+        return hasUnsynced;
+    }
+
+    /** Has the next {@link #apply} sync the records that are written by now, after the effects that need not wait for that. */
+    public void requestSync() {
+        wantsSync = hasUnsynced;
+    }
+
+    /** Whether an effect waits for the sync of all earlier records. So does a new state, which must not be durable before its log. */
+    public static boolean needsSync(Effect effect) {
+        return effect instanceof Effect.Persist record
+                ? record.binds()
+                : effect instanceof Effect.TakeSnapshot || effect instanceof Effect.InstallState;
+    }
+
     /** Whether all effects have been applied. */
     public boolean isIdle() {
         return queue.isEmpty() && !storeIsBusy && !applying;
@@ -92,9 +115,12 @@ public final class EffectQueue {
             return; // Applying an effect led to more of them: the loop below takes them in their turn.
         }
         applying = true;
-        while (!queue.isEmpty() && !storeIsBusy) {
-            if (queue.peek() instanceof Effect.Persist && durable == 0) {
+        while ((wantsSync || !queue.isEmpty()) && !storeIsBusy) {
+            if (queue.peek() instanceof Effect.Persist && written == 0) {
                 persistAll();
+            } else if (queue.isEmpty() || (hasUnsynced && needsSync(queue.peek()))) {
+                wantsSync = false;
+                await(store::sync, () -> hasUnsynced = false);
             } else {
                 apply(queue.remove());
             }
@@ -104,7 +130,7 @@ public final class EffectQueue {
 
     private void apply(Effect effect) {
         if (effect instanceof Effect.Persist) {
-            durable--; // It was carried out with all others of its group.
+            written--; // It was carried out with all others of its group.
         } else if (effect instanceof Effect.Discard discard) {
             await(() -> store.discard(discard), () -> carryOut.accept(effect));
         } else if (effect instanceof Effect.EndEpoch) {
@@ -123,7 +149,8 @@ public final class EffectQueue {
             }
         }
         await(() -> store.persist(records), () -> {
-            durable = records.size();
+            written = records.size();
+            hasUnsynced = store.defersSyncs();
             records.forEach(carryOut);
         });
     }

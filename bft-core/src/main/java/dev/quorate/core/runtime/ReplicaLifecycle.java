@@ -4,6 +4,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.MapService;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SupportedVersions;
@@ -16,6 +17,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.DeferredLog;
 import dev.quorate.core.storage.DiskUse;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.Finding;
@@ -71,6 +73,10 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     private Optional<KnownUsigs> usigs = Optional.empty();
 
     private Current current;
+    /** Empty if this epoch syncs each record at once. */
+    private Optional<DeferredLog> deferredLog = Optional.empty();
+    /** The USIG's counter up to which this epoch's messages are written; empty without a USIG. */
+    private Optional<Long> writtenCounter = Optional.empty();
 
     /** Closes the engine of the service's map; null if there is none. */
     private Closeable engine;
@@ -296,6 +302,8 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             core = core.with(platform.afterDecision(new DecidedEnd(config(), core.id(), core.sealer(), decided.get())));
         }
         current = new Current(membership, identity, core);
+        deferredLog = store.deferredLog(config());
+        writtenCounter = Optional.empty();
     }
 
     private KnownUsigs configureUsigs() throws IOException {
@@ -360,11 +368,38 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
 
     @Override
     public void persist(List<Effect.Persist> records) throws IOException {
-        store.persist(records);
-        Optional<OwnCounter> counter = current.core().sealer().counter();
-        if (counter.isPresent()) {
-            usig.onPersisted(counter.get().lastSealed());
+        writtenCounter = current.core().sealer().counter().map(OwnCounter::lastSealed);
+        if (deferredLog.isEmpty()) {
+            store.append(records);
+            onDurable();
+            return;
         }
+        if (config().protocol() == Protocol.PBFT) {
+            store.beforeUnsyncedVotes();
+        }
+        deferredLog.get().write(DurableState.entries(records));
+    }
+
+    @Override
+    public boolean defersSyncs() {
+        return deferredLog.isPresent();
+    }
+
+    @Override
+    public void sync() throws IOException {
+        deferredLog.orElseThrow().sync();
+        onDurable();
+    }
+
+    private void onDurable() throws IOException {
+        if (writtenCounter.isPresent()) {
+            usig.onPersisted(writtenCounter.get());
+        }
+    }
+
+    /** Whether so many records take no more than a write and a sync: see {@link DeferredLog#hasCapacity}. */
+    public boolean hasCapacity(int records, long bytes) {
+        return deferredLog.isPresent() && deferredLog.get().hasCapacity(records, bytes);
     }
 
     @Override

@@ -51,12 +51,18 @@ public sealed interface Effect {
     record SendToClient(ClientId to, long session, Verified<? extends ReplicaMessage> reply) implements Effect {}
 
     /**
-     * Store a record; nothing that follows may happen before it is durable.
+     * Store a record; nothing that follows may happen before it is written, so that it survives the process.
      *
      * @param sequenceNumber see {@link Discard}
      * @param record the frame of a message
+     * @param binds whether what follows also waits until this record and all earlier ones survive a loss of power
      */
-    record Persist(SequenceNumber sequenceNumber, Bytes record) implements Effect {}
+    record Persist(SequenceNumber sequenceNumber, Bytes record, boolean binds) implements Effect {
+        /** A record that binds. */
+        public Persist(SequenceNumber sequenceNumber, Bytes record) {
+            this(sequenceNumber, record, true);
+        }
+    }
 
     /**
      * Have the USIG give a message its next counter, and report {@link Event.Certified}. The protocol asks for one UI at a time,

@@ -148,6 +148,33 @@ public final class FileStore implements ReplicaStore {
     @Override
     public void append(List<LogEntry> group) throws StoreException {
         synchronized (logLock) {
+            writeLog(group);
+            syncLog();
+        }
+    }
+
+    @Override
+    public Optional<DeferredLog> deferredLog() {
+        return Optional.of(new DeferredLog() {
+            @Override
+            public void write(List<LogEntry> group) throws StoreException {
+                writeLog(group);
+            }
+
+            @Override
+            public void sync() throws StoreException {
+                syncLog();
+            }
+
+            @Override
+            public boolean hasCapacity(int records, long bytes) {
+                return log != null && log.writer().hasCapacity(records, bytes);
+            }
+        });
+    }
+
+    private void writeLog(List<LogEntry> group) throws StoreException {
+        synchronized (logLock) {
             checkUsable();
             checkCells(group);
             long floor = log.writer().state().floor();
@@ -158,8 +185,15 @@ public final class FileStore implements ReplicaStore {
                     entries.add(RawEntry.of(entry));
                 }
             }
+            attempt(() -> log.writer().write(entries));
+        }
+    }
+
+    private void syncLog() throws StoreException {
+        synchronized (logLock) {
+            checkUsable();
             attempt(() -> {
-                log.writer().append(entries);
+                log.writer().settle();
                 disk.requirePresent(log.writer().fileName());
             });
         }

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 
 /** Appends to the last segment of a log, and moves on to the next one. After an exception it is of no use any more. */
 final class LogWriter implements Closeable {
-    /** How many groups may pass until the mark is synced by itself. It is written after every one of them. */
-    private static final int GROUPS_FOR_EACH_MARK = 64;
+    /** How many syncs of the log may pass until the mark is synced, too. It is written after every one of them. */
+    private static final int SYNCS_FOR_EACH_MARK = 64;
 
     private final Disk disk;
     private final Bytes salt;
@@ -26,8 +26,11 @@ final class LogWriter implements Closeable {
     private EntryFormat format;
     private long number;
     private int end;
+    /** How far the segment was reported durable. A reader takes a gap before this for damage, and one after it for a crash. */
+    private int reported;
+
     private int capacity;
-    private int groups;
+    private int syncs;
     private boolean hasLostLog;
 
     /**
@@ -64,6 +67,7 @@ final class LogWriter implements Closeable {
         format = new EntryFormat(salt, header.number());
         number = header.number();
         end = header.filled();
+        reported = end;
         capacity = (int) Math.min(file.size(), Integer.MAX_VALUE);
         highest.put(number, -1L);
     }
@@ -77,12 +81,13 @@ final class LogWriter implements Closeable {
         return Layout.segment(number);
     }
 
-    /** Appends a group and returns when it is as durable as it is to be; with one sync, or two if it needs a new segment. */
-    void append(List<RawEntry> group) throws IOException {
-        append(group, syncing);
+    /** Whether so many entries, with so many bytes in all, fit into the segment. */
+    boolean hasCapacity(int entries, long bytes) {
+        return bytes + (long) entries * (EntryFormat.HEADER_BYTES + EntryFormat.ALIGNMENT) <= room();
     }
 
-    private void append(List<RawEntry> group, boolean durably) throws IOException {
+    /** Appends a group. That takes no sync unless it needs a new segment. */
+    void write(List<RawEntry> group) throws IOException {
         int from = 0;
         while (from < group.size()) {
             int to = from;
@@ -93,7 +98,7 @@ final class LogWriter implements Closeable {
             if (to == from) {
                 rotate(EntryFormat.sizeOf(group.subList(from, from + 1)));
             } else {
-                write(group.subList(from, to), durably);
+                writeInSegment(group.subList(from, to));
                 from = to;
             }
         }
@@ -104,11 +109,8 @@ final class LogWriter implements Closeable {
         return (capacity - end) / Layout.BLOCK_BYTES * Layout.BLOCK_BYTES - Layout.BLOCK_BYTES;
     }
 
-    private void write(List<RawEntry> group, boolean durably) throws IOException {
-        file.write(end, format.group(group, end, end));
-        if (durably) {
-            file.sync();
-        }
+    private void writeInSegment(List<RawEntry> group) throws IOException {
+        file.write(end, format.group(group, end, reported));
         end += EntryFormat.sizeOf(group);
         for (RawEntry entry : group) {
             state.apply(entry);
@@ -116,14 +118,30 @@ final class LogWriter implements Closeable {
                 highest.merge(number, entry.number(), Math::max);
             }
         }
+    }
+
+    /** Returns when all groups are as durable as they are to be. */
+    void settle() throws IOException {
+        settle(syncing);
+    }
+
+    private void settle(boolean durably) throws IOException {
+        if (reported == end) {
+            return;
+        }
+        if (durably) {
+            file.sync();
+        }
+        reported = end;
         mark.write(mark.mark().at(number, end));
-        if (durably && ++groups % GROUPS_FOR_EACH_MARK == 0) {
+        if (durably && ++syncs % SYNCS_FOR_EACH_MARK == 0) {
             mark.sync();
         }
     }
 
+    /** The next segment's header says where this one ends, so this one has to be durable first. */
     private void rotate(int room) throws IOException {
-        if (!syncing) {
+        if (!syncing || reported < end) {
             file.sync();
         }
         file.close();
@@ -139,7 +157,8 @@ final class LogWriter implements Closeable {
         while (first < number && highest.get(first) < floor) {
             first++;
         }
-        append(List.of(RawEntry.floor(floor, first)), true);
+        write(List.of(RawEntry.floor(floor, first)));
+        settle(true);
         mark.sync();
         for (long unneeded = before; unneeded < first; unneeded++) {
             highest.remove(unneeded);
@@ -155,6 +174,7 @@ final class LogWriter implements Closeable {
     /** Makes everything durable. */
     void sync() throws IOException {
         file.sync();
+        settle(false);
     }
 
     @Override

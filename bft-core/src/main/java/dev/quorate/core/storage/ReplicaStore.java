@@ -35,6 +35,11 @@ public interface ReplicaStore extends Closeable {
      */
     void append(List<LogEntry> group) throws StoreException;
 
+    /** The same log, for appending without a sync. By default there is none, and a replica {@linkplain #append appends} every record. */
+    default Optional<DeferredLog> deferredLog() {
+        return Optional.empty();
+    }
+
     /**
      * Keeps a snapshot, replacing any with the same sequence number. Chunks that an earlier snapshot has, too, are not
      * written again. After a crash that came before this returned, the snapshot is there whole or not at all.

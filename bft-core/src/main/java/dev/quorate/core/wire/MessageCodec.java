@@ -76,6 +76,12 @@ final class MessageCodec {
                 .toByteArray());
     }
 
+    /** A hint that needs no parsing. An envelope has one encoding, in which the type follows the cluster's id: tag, length, id, tag, type. */
+    static boolean seemsOfType(Bytes frame, MessageType type) {
+        int at = frame.length() > 1 ? 3 + Byte.toUnsignedInt(frame.at(1)) : Integer.MAX_VALUE;
+        return at < frame.length() && frame.at(at) == type.code();
+    }
+
     static Envelope decodeEnvelope(Bytes frame) throws RejectedException {
         Shapes.ENVELOPE.check(frame, 0);
         try {

@@ -192,6 +192,21 @@ public final class MessageValidator {
         }
     }
 
+    /** The PREPARE in a frame, if it came from its sender and is valid apart from its signature, which is <em>not</em> verified. */
+    public Optional<Prepare> claimedPrepare(Bytes frame, Peer from) {
+        if (!(from instanceof Peer.OfReplica sender) || !MessageCodec.seemsOfType(frame, MessageType.PREPARE)) {
+            return Optional.empty();
+        }
+        try {
+            Envelope envelope = MessageCodec.decodeEnvelope(frame);
+            requireSameEpoch(envelope);
+            requireSender(envelope, sender.id().value());
+            return decode(envelope) instanceof Prepare vote ? Optional.of(vote) : Optional.empty();
+        } catch (RejectedException e) {
+            return Optional.empty(); // Validation names the reason.
+        }
+    }
+
     /** Who may send what over which channel. Signed messages may be passed on by replicas, not by clients. */
     private static void requirePermitted(Envelope envelope, Peer from) throws RejectedException {
         MessageType type = envelope.type();

@@ -24,6 +24,7 @@ final class EffectQueueTest implements EffectQueue.Store {
 
     private final List<Object> happened = new ArrayList<>();
     private boolean broken;
+    private boolean defersSyncs;
     /** What goes on once the store has done its work; null if it is idle. */
     private Runnable afterwards;
 
@@ -76,6 +77,37 @@ final class EffectQueueTest implements EffectQueue.Store {
         assertThat(happened).containsExactly("persist 2", record(1), record(3), effect(2), effect(4), "persist 2");
         storeIsDone();
         assertThat(happened).endsWith(record(5), record(7), effect(6));
+    }
+
+    private static Effect.Persist unbinding(long number) {
+        return new Effect.Persist(new SequenceNumber(number), Bytes.EMPTY, false);
+    }
+
+    @Test
+    void onlyWhatFollowsARecordThatBindsWaitsForADeferredSync() {
+        defersSyncs = true;
+        apply(unbinding(1), effect(2), record(3), effect(4), record(5), effect(6));
+        assertThat(happened).containsExactly("persist 3");
+
+        storeIsDone();
+        assertThat(happened).endsWith(effect(2), "sync");
+
+        storeIsDone();
+        assertThat(happened).endsWith(effect(2), "sync", effect(4), effect(6));
+        assertThat(queue.hasUnsynced()).isFalse();
+    }
+
+    @Test
+    void aRequestedSyncComesLastAndOnlyIfSomethingIsUnsynced() {
+        defersSyncs = true;
+        queue.requestSync();
+        apply(unbinding(1));
+        storeIsDone();
+        assertThat(queue.isIdle()).isTrue();
+
+        queue.requestSync();
+        apply(effect(2));
+        assertThat(happened).containsExactly("persist 1", unbinding(1), effect(2), "sync");
     }
 
     @Test
@@ -147,6 +179,16 @@ final class EffectQueueTest implements EffectQueue.Store {
             throw new StoreException(StoreException.Reason.FAILED, "a test says so");
         }
         happened.add("persist " + records.size());
+    }
+
+    @Override
+    public boolean defersSyncs() {
+        return defersSyncs;
+    }
+
+    @Override
+    public void sync() {
+        happened.add("sync");
     }
 
     @Override

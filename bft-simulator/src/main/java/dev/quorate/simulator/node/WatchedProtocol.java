@@ -1,5 +1,6 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.message.Prepare;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
@@ -21,5 +22,10 @@ record WatchedProtocol(ReplicaProtocol protocol, SimReplica replica) implements 
     @Override
     public boolean hasDiverged() {
         return protocol.hasDiverged();
+    }
+
+    @Override
+    public boolean isSurplus(Prepare claimed) {
+        return protocol.isSurplus(claimed);
     }
 }

@@ -125,8 +125,9 @@ public final class ReplayCheck {
         }
     }
 
+    /** A loss of power may cost the last digests, which weakens only this check. It must not bring back voided ones. */
     private void persist(SequenceNumber at, Digest results) {
         effects.add(new Effect.Persist(
-                at, sealer.seal(new Results(self, at, results)).frame()));
+                at, sealer.seal(new Results(self, at, results)).frame(), results.equals(NONE)));
     }
 }

@@ -45,6 +45,7 @@ public final class RequestHandler {
         // A faulty replica can replay any request. And clients send each one to the primary first.
         if (!request.isForwarded() && !(isNew && parts.isPrimary())) {
             parts.waits.onRepeated(request.message(), hasResult);
+            parts.replies.onNeeded();
         }
     }
 

@@ -1,9 +1,11 @@
 package dev.quorate.core.smr.request;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.ReadReply;
@@ -23,6 +25,9 @@ import java.util.Set;
  * by the request's number, sends a large result in full, and the others send its digest. A client that does not get the
  * full result asks again, and then all replicas send it.
  *
+ * <p>Under a correct primary of PBFT, enough backups are correct to convince a client. So the primary spares its reply, unless a backup is
+ * disconnected, or a client has lately had to repeat a request.
+ *
  * <p>Budget: the result of an executed request is resent once in a status interval. Requests are transferable, so
  * anybody may ask, again and again, for large results that go to somebody else.
  */
@@ -32,15 +37,25 @@ public final class Replies {
     private final int wholeBytes;
     private final Sealer sealer;
     private final Effects effects;
+    private final boolean backupsSuffice;
+    private final long timeoutTicks;
+    /** For how many more status intervals this replica replies even as the primary. */
+    private long ticksNeeded;
     /**
      * The requests answered again in this interval. Each had a kept result: at most {@code S_c * W_c} for each client,
      * and one for each request executed in the interval.
      */
     private final Set<RequestId> answeredAgain = new LinkedHashSet<>();
 
-    public Replies(ReplicaId self, int n, Limits limits, Sealer sealer, Effects effects) {
+    public Replies(ReplicaId self, ClusterConfig config, Sealer sealer, Effects effects) {
+        Limits limits = config.limits();
         this.self = self;
-        this.n = n;
+        this.n = config.n();
+        this.backupsSuffice = config.versions().has(Versions.Feature.SPARED_REPLIES)
+                && config.usig().isEmpty()
+                && !config.fastReads()
+                && n >= 2 * config.f() + 2;
+        this.timeoutTicks = 1L + limits.get(Limit.CLIENT_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL);
         this.wholeBytes = limits.get(Limit.WHOLE_REPLY_BYTES);
         this.sealer = sealer;
         this.effects = effects;
@@ -48,7 +63,15 @@ public final class Replies {
 
     /** A request has just been executed. */
     public void executed(RequestId request, Result result, View view) {
-        send(request, new Reply(self, view, request, answer(request, result)));
+        boolean maySpare = backupsSuffice && ticksNeeded == 0 && view.primary(n).equals(self);
+        if (!maySpare || (isLarge(result) && isChosen(request))) {
+            send(request, new Reply(self, view, request, answer(request, result)));
+        }
+    }
+
+    /** The backups' replies may not be enough for a client. */
+    public void onNeeded() {
+        ticksNeeded = timeoutTicks;
     }
 
     /**
@@ -76,6 +99,7 @@ public final class Replies {
     /** A status interval has passed. */
     public void onTick() {
         answeredAgain.clear();
+        ticksNeeded = Math.max(0, ticksNeeded - 1);
     }
 
     public void read(RequestId read, SequenceNumber stamp, Result result) {
@@ -91,9 +115,15 @@ public final class Replies {
     }
 
     private Answer answer(RequestId request, Result result) {
-        boolean whole = result.value().length() <= wholeBytes
-                || Reply.chosen(request, n).equals(self);
-        return whole ? Answer.whole(result) : Answer.byDigest(result);
+        return !isLarge(result) || isChosen(request) ? Answer.whole(result) : Answer.byDigest(result);
+    }
+
+    private boolean isLarge(Result result) {
+        return result.value().length() > wholeBytes;
+    }
+
+    private boolean isChosen(RequestId request) {
+        return Reply.chosen(request, n).equals(self);
     }
 
     private void send(RequestId request, Reply reply) {

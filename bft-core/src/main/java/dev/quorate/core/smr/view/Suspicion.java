@@ -3,7 +3,7 @@ package dev.quorate.core.smr.view;
 import java.util.Locale;
 
 /**
- * Every reason for which a replica asks for another primary (docs/pbft.md, "Replacing a primary"). Only the primary, or a link to it,
+ * Every reason for which a replica asks for another primary (docs/pbft.md, "Replacing a primary"). Only the primary, a link to it, or a crash of this replica
  * can cause one that acts {@linkplain When#AT_ONCE at once}. Any member can cause the others.
  */
 public enum Suspicion {
@@ -16,6 +16,9 @@ public enum Suspicion {
     RESIGNS(When.AT_ONCE, "it asks for another one itself"),
     LEFT_BEHIND(When.AT_ONCE, "the others have gone on without it"),
     LACKS_FIRST_STATE(When.AT_ONCE, "this replica has to get the state first with which the epoch begins"),
+
+    // The view lacks this replica's votes.
+    IN_DOUBT(When.AT_ONCE, "this replica has crashed in this view, and needs the next one to take full part again"),
 
     // The primary has sent what this replica cannot accept.
     TWO_PROPOSALS(When.AT_ONCE, "it proposed two batches for one position"),

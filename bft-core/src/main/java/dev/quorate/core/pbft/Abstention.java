@@ -1,0 +1,49 @@
+package dev.quorate.core.pbft;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.view.Suspicion;
+import java.util.Optional;
+
+/**
+ * What a replica in {@link Doubt} leaves out: as a backup its PREPAREs, and as the primary its proposals. It still commits, executes and
+ * replies. Nobody is in doubt in a later view, so the replica asks for one as soon as it is missed.
+ */
+final class Abstention {
+    private final PbftState state;
+    private Optional<Doubt> doubt = Optional.empty();
+    /** The first position that lacked this replica's PREPARE at the last tick. */
+    private Optional<SequenceNumber> missedBefore = Optional.empty();
+
+    Abstention(PbftState state) {
+        this.state = state;
+    }
+
+    /** After a restart, before any record is handled. */
+    void recall(Doubt stored) {
+        doubt = Optional.of(stored);
+    }
+
+    boolean permitsPrepare(SequenceNumber at) {
+        return doubt.isEmpty() || !doubt.get().covers(state.view(), at);
+    }
+
+    boolean permitsProposals() {
+        return doubt.isEmpty() || !doubt.get().view().equals(state.view());
+    }
+
+    /** A status interval has passed. */
+    void onTick() {
+        if (permitsProposals() || !state.synchronizer.isActive()) {
+            return;
+        }
+        Optional<SequenceNumber> missed = state.log.after(state.window.low()).stream()
+                .filter(slot -> slot.proposal != null && !slot.prepared && slot.decided == null)
+                .map(slot -> slot.sequenceNumber)
+                .filter(at -> !permitsPrepare(at))
+                .findFirst();
+        if (state.isPrimary() || (missed.isPresent() && missed.equals(missedBefore))) {
+            state.synchronizer.suspect(Suspicion.IN_DOUBT);
+        }
+        missedBefore = missed;
+    }
+}
