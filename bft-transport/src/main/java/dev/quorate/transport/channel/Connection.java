@@ -60,6 +60,15 @@ public final class Connection {
         outbox.flush();
     }
 
+    /** Like {@link #flush}, but on the connection's event loop it writes before it returns. Not while the connection is being opened. */
+    public void flushNow() {
+        if (channel.eventLoop().inEventLoop()) {
+            outbox.drain();
+        } else {
+            outbox.flush();
+        }
+    }
+
     /** Whether to go on reading: a receiver that has too much to do says no, and the peer's sending will stall. */
     public void setReading(boolean reading) {
         if (!ended) {

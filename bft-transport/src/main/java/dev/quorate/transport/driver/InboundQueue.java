@@ -12,6 +12,7 @@ import dev.quorate.transport.channel.Receiver;
 import dev.quorate.transport.channel.Rejections;
 import dev.quorate.transport.channel.TransportLimits.ChannelLimits;
 import dev.quorate.transport.thread.WorkerPool;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -104,7 +105,9 @@ final class InboundQueue implements Receiver, Inbox.Channel {
             pause();
         }
         if (unvalidatedCount.get() == 0 && pass.takes(frame)) {
-            validate(frame);
+            if (!(loop.isLight() && inbox.defer(frame))) {
+                validate(frame);
+            }
             return;
         }
         unvalidated.add(frame);
@@ -143,6 +146,12 @@ final class InboundQueue implements Receiver, Inbox.Channel {
     @Override
     public void handled(Verified<? extends Message> message) {
         release(message.frame().length());
+    }
+
+    @Override
+    public void dropped(Bytes frame, Optional<Validation.Rejected> reason) {
+        reason.ifPresent(refusal -> rejections.rejected(refusal.reason(), peer, refusal.detail()));
+        release(frame.length());
     }
 
     private void release(int length) {

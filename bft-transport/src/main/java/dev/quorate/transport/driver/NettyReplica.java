@@ -29,6 +29,7 @@ import dev.quorate.transport.metrics.DiskMetrics;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import dev.quorate.transport.metrics.UsigMetrics;
 import dev.quorate.transport.report.ReplicaReports;
+import dev.quorate.transport.thread.Ticker;
 import dev.quorate.transport.thread.Waiter;
 import dev.quorate.transport.thread.WorkerPool;
 import java.io.IOException;
@@ -88,7 +89,7 @@ public final class NettyReplica implements ControlledReplica {
     private final ReplicaChannels channels;
     private final WorkerPool workers;
     private final Lanes lanes;
-    private final Waiter waiter = new Waiter();
+    private final Ticker ticker;
     private final ResultFlow results = new ResultFlow();
     private final ReplicaDriver driver;
     private final ReplicaLoop loop;
@@ -120,7 +121,8 @@ public final class NettyReplica implements ControlledReplica {
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors());
         lanes = new Lanes(name, this::onFailed);
         driver = new ReplicaDriver(lifecycle, new Machine(), reports.observer());
-        loop = new ReplicaLoop(driver, waiter);
+        loop = new ReplicaLoop(driver, new Waiter());
+        ticker = new Ticker(name + "-ticker", ReplicaDriver.TICK_PERIOD, this::tick);
         thread = new Thread(this::run, name);
         thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
     }
@@ -139,12 +141,12 @@ public final class NettyReplica implements ControlledReplica {
         replica.reports.start();
         replica.lanes.start();
         replica.tick();
-        replica.channels.every(ReplicaDriver.TICK_PERIOD, replica::tick);
+        replica.ticker.start();
         replica.thread.start();
         return replica;
     }
 
-    /** A timer would swallow an exception, and never tick again. */
+    /** Not on an event loop, which may be what waits for a disk that hangs. */
     private void tick() {
         try {
             driver.tick();
@@ -174,7 +176,7 @@ public final class NettyReplica implements ControlledReplica {
 
         @Override
         public void wake() {
-            waiter.signal();
+            loop.wake();
         }
 
         @Override
@@ -498,6 +500,7 @@ public final class NettyReplica implements ControlledReplica {
             lifecycle.close();
         }
         disconnect();
+        ticker.stop(STOP_TIMEOUT_MILLIS);
         workers.close(STOP_TIMEOUT_MILLIS);
         ReplicaId id = lifecycle.membership().self();
         if (channels.close() && replicaEnded && serviceEnded && usigEnded) {

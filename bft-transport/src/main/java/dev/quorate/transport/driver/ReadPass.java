@@ -10,16 +10,18 @@ import java.util.concurrent.TimeUnit;
  * one event loop.
  */
 final class ReadPass {
-    /** Bounds how long one frame can take: a proposal of this size holds up to about 20 signatures. */
-    private static final int LARGEST_FRAME_BYTES = 2 << 10;
+    /** What a pass takes. The size bounds how long one frame can take: a proposal of 2 KiB holds up to about 20 signatures. */
+    private record Budget(int frameBytes, long nanos) {}
 
-    private static final long BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final Budget LIGHT_LOAD = new Budget(64 << 10, TimeUnit.MILLISECONDS.toNanos(5));
+    private static final Budget HEAVY_LOAD = new Budget(2 << 10, TimeUnit.MILLISECONDS.toNanos(1));
 
     private final EventLoop eventLoop;
     private final ReplicaLoop loop;
     private final boolean mayBlock;
     private final Runnable end = this::end;
 
+    private final CoreShare share = CoreShare.ofCurrentThread();
     private boolean hasBegun;
     private long beganNanos;
 
@@ -32,11 +34,12 @@ final class ReadPass {
 
     /** Whether the event loop validates this frame itself. If so, it need not wake the replica thread for it. */
     boolean takes(Bytes frame) {
-        if (mayBlock || frame.length() > LARGEST_FRAME_BYTES) {
+        Budget budget = loop.isLight() ? LIGHT_LOAD : HEAVY_LOAD;
+        if (mayBlock || frame.length() > budget.frameBytes()) {
             return false;
         }
         if (hasBegun) {
-            return System.nanoTime() - beganNanos < BUDGET_NANOS;
+            return System.nanoTime() - beganNanos < budget.nanos();
         }
         hasBegun = true;
         beganNanos = System.nanoTime();
@@ -46,6 +49,8 @@ final class ReadPass {
 
     private void end() {
         hasBegun = false;
-        loop.runRoundOrWake();
+        long now = System.nanoTime();
+        loop.onLoad(share.hasBeenHeavy(now), now);
+        loop.runRoundOrWake(eventLoop);
     }
 }

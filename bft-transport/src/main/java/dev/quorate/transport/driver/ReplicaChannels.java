@@ -156,12 +156,6 @@ final class ReplicaChannels {
         ScheduledFuture<?> unused = loops.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Runs a task on an event loop again and again, until the channels are closed. */
-    void every(Duration period, Runnable task) {
-        ScheduledFuture<?> unused =
-                loops.scheduleWithFixedDelay(task, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
     /** The new address may overlap with the old one, which is free a moment after its listener has closed. */
     private Listener listenWhenFree() throws IOException {
         for (int attempt = 1; ; attempt++) {

@@ -1,17 +1,25 @@
 package dev.quorate.transport.driver;
 
-import dev.quorate.core.driver.Host;
 import dev.quorate.core.driver.ReplicaDriver;
 import dev.quorate.transport.thread.Waiter;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Decides which thread runs the rounds of a {@link ReplicaDriver}, and when. Thread-safe.
  *
- * <p>The replica thread runs the rounds. While it sleeps, an event loop that has brought work runs one round itself, which saves
- * two wake-ups. It leaves effects that may block, and all further rounds, to the replica thread.
+ * <p>Under a <i>light</i> load, the event loop that has brought work runs the rounds, with the write and the sync of the log, and takes the
+ * service's results. That saves most wake-ups. The replica thread runs the rounds that timers begin, and applies effects that take long.
+ *
+ * <p>The load is <i>heavy</i> for a while after an event loop has nearly filled a core. Then the work spreads: an event loop runs a round only
+ * if the replica thread sleeps, and leaves it the disk and all further rounds.
  */
 final class ReplicaLoop {
+    private static final long HEAVY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final ReplicaDriver driver;
     private final Waiter waiter;
 
@@ -30,24 +38,77 @@ final class ReplicaLoop {
      */
     private volatile boolean needsReplicaThread = true;
 
-    /** @param waiter what {@link Host#wake} signals */
+    /** The event loop that has last brought work; null if none has. */
+    private volatile Executor home;
+
+    private final AtomicBoolean isPlanned = new AtomicBoolean();
+    private final Runnable planned = this::runPlanned;
+    private volatile boolean messagesMayBlock;
+    private volatile boolean isLight = true;
+    private volatile long heavyUntilNanos;
+
+    /** @param waiter where the replica thread sleeps */
     ReplicaLoop(ReplicaDriver driver, Waiter waiter) {
         this.driver = driver;
         this.waiter = waiter;
     }
 
-    /** Wakes the replica thread if it has something to do. */
+    /** An epoch begins. If handling a message may block in it, event loops run no round. */
+    void enter(boolean mayBlock) {
+        messagesMayBlock = mayBlock;
+    }
+
+    boolean isLight() {
+        return isLight;
+    }
+
+    /** An event loop has measured its load. */
+    void onLoad(boolean isHeavy, long nowNanos) {
+        if (isHeavy) {
+            heavyUntilNanos = nowNanos + HEAVY_NANOS;
+            isLight = false;
+        } else if (!isLight && nowNanos - heavyUntilNanos > 0) {
+            isLight = true;
+        }
+    }
+
+    /** Has a thread run a round if there is something to do. Whoever is in a round looks for more work after it. */
     void wake() {
-        if (hasWork()) {
+        if (!lock.isLocked() && hasWork() && !planAtHome()) {
             waiter.signal();
         }
     }
 
-    /** Runs a round on the calling thread, unless one is under way. Never blocks, and never throws. */
-    void runRoundOrWake() {
-        if (lock.tryLock()) {
+    /** Returns whether an event loop is going to run the next round. */
+    private boolean planAtHome() {
+        if (home == null || !isLight || !isOpenToEventLoops()) {
+            return false;
+        }
+        try {
+            if (isPlanned.compareAndSet(false, true)) {
+                home.execute(planned);
+            }
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false; // The replica is being closed.
+        }
+    }
+
+    private void runPlanned() {
+        isPlanned.set(false);
+        runRoundOrWake(home);
+    }
+
+    private boolean isOpenToEventLoops() {
+        return !needsReplicaThread && !messagesMayBlock && driver.isRunning();
+    }
+
+    /** Runs a round on the calling event loop, unless one is under way. Never throws. */
+    void runRoundOrWake(Executor caller) {
+        home = caller;
+        if (driver.hasWork() && lock.tryLock()) {
             try {
-                if (!needsReplicaThread && driver.isRunning() && !tryRound()) {
+                if (isOpenToEventLoops() && !tryRound()) {
                     needsReplicaThread = true;
                 }
             } finally {
@@ -61,7 +122,7 @@ final class ReplicaLoop {
     private boolean tryRound() {
         try {
             driver.handleWork();
-            if (driver.effectsMayBlock()) {
+            if (isLight ? driver.effectsMayTakeLong() : driver.effectsMayBlock()) {
                 return false;
             }
             driver.applyEffects();

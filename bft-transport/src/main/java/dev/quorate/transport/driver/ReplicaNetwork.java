@@ -45,7 +45,7 @@ import java.util.stream.IntStream;
 
 /**
  * A replica's connections to the other replicas and to clients in one epoch. As an {@link Acceptor} it is called by event loops, as
- * {@link Network} by the replica thread.
+ * {@link Network} by the rounds.
  */
 final class ReplicaNetwork implements Network, Acceptor {
     /** The open connection, plus closed ones whose messages have not been handled yet. */
@@ -82,7 +82,7 @@ final class ReplicaNetwork implements Network, Acceptor {
 
     private final ChannelSetup asking;
 
-    /** What has frames to flush. Only for the replica thread. */
+    /** What has frames to flush. For the rounds. */
     private final Set<Connection> written = new LinkedHashSet<>();
 
     ReplicaNetwork(
@@ -104,6 +104,7 @@ final class ReplicaNetwork implements Network, Acceptor {
         this.usigMayBlock = config.usig().isPresent()
                 && core.sealer().counter().map(OwnCounter::mayBlock).orElse(true);
         this.messagesMayBlock = usigMayBlock || reports.isObserved();
+        loop.enter(messagesMayBlock);
         this.reports = reports;
         this.rejections = reports.rejections();
         this.traffic = reports.traffic();
@@ -266,7 +267,7 @@ final class ReplicaNetwork implements Network, Acceptor {
         return new InboundQueue(connection, rounds, rejections, workers, pass, loop, onClosed, onDone);
     }
 
-    // --- on the replica thread
+    // --- in the rounds
 
     @Override
     public void send(ReplicaId to, Verified<? extends Message> message) {
@@ -303,7 +304,7 @@ final class ReplicaNetwork implements Network, Acceptor {
     @Override
     public void flush() {
         if (!written.isEmpty()) {
-            written.forEach(Connection::flush);
+            written.forEach(Connection::flushNow);
             written.clear();
         }
     }

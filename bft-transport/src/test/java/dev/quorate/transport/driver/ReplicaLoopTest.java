@@ -34,7 +34,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,6 +64,7 @@ class ReplicaLoopTest {
     /** An inbox queues work without waking anybody. */
     private final AtomicBoolean isQuiet = new AtomicBoolean();
 
+    private final Queue<Runnable> planned = new ConcurrentLinkedQueue<>();
     private final AtomicInteger signals = new AtomicInteger();
     private final Waiter waiter = new SoundSleeper();
     private final ThreadHost host = new ThreadHost() {
@@ -202,7 +205,7 @@ class ReplicaLoopTest {
 
     private void bringEvent() {
         queueEvent();
-        loop.runRoundOrWake();
+        loop.runRoundOrWake(planned::add);
     }
 
     private static Step onCaller(Object what) {
