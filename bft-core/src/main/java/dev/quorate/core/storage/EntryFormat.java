@@ -2,6 +2,7 @@ package dev.quorate.core.storage;
 
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -23,9 +24,11 @@ final class EntryFormat {
     private static final int LAST_OF_GROUP = 0x100;
 
     private static final int CHECKED_BYTES = HEADER_BYTES - Integer.BYTES;
+    private static final int MOST_REUSED_BYTES = 128 << 10;
 
     private final byte[] salt;
     private final long segment;
+    private byte[] reused = new byte[0];
 
     /**
      * The head of an entry.
@@ -59,12 +62,30 @@ final class EntryFormat {
      * whole block is lost in the middle of writing it.
      */
     ByteBuffer group(List<RawEntry> entries, int offset, int reported) {
-        int bytes = sizeOf(entries);
-        ByteBuffer out = ByteBuffer.allocate(bytes + TERMINATOR_BYTES);
+        return fill(ByteBuffer.allocate(sizeOf(entries) + TERMINATOR_BYTES), entries, offset, reported);
+    }
+
+    /**
+     * A {@link #group} whose terminator fills its block: the system would first read a block that is written in part, unless it is cached.
+     * The buffer is valid until the next call.
+     */
+    ByteBuffer blocks(List<RawEntry> entries, int offset, int reported) {
+        int bytes = sizeOf(entries) + Layout.BLOCK_BYTES;
+        if (bytes > MOST_REUSED_BYTES) {
+            return fill(ByteBuffer.allocate(bytes), entries, offset, reported);
+        }
+        if (bytes > reused.length) {
+            reused = new byte[bytes];
+        }
+        Arrays.fill(reused, 0, bytes, (byte) 0);
+        return fill(ByteBuffer.wrap(reused, 0, bytes), entries, offset, reported);
+    }
+
+    private ByteBuffer fill(ByteBuffer out, List<RawEntry> entries, int offset, int reported) {
         for (int i = 0; i < entries.size(); i++) {
             put(out, entries.get(i), i == entries.size() - 1, offset + out.position(), reported);
         }
-        return out.clear();
+        return out.rewind();
     }
 
     /** How many bytes a group takes, without the terminator: whole blocks. */

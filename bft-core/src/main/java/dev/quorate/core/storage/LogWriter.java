@@ -110,7 +110,7 @@ final class LogWriter implements Closeable {
     }
 
     private void writeInSegment(List<RawEntry> group) throws IOException {
-        file.write(end, format.group(group, end, reported));
+        file.write(end, format.blocks(group, end, reported));
         end += EntryFormat.sizeOf(group);
         for (RawEntry entry : group) {
             state.apply(entry);

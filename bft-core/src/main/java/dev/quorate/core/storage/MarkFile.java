@@ -27,6 +27,7 @@ final class MarkFile implements Closeable {
 
     private final DiskFile file;
     private final Bytes salt;
+    private final ByteBuffer block = ByteBuffer.allocate(Layout.BLOCK_BYTES);
     private Mark mark;
     private long generation;
     private int slot;
@@ -73,7 +74,7 @@ final class MarkFile implements Closeable {
     /** Writes, and leaves it to the system when that becomes durable. */
     void write(Mark next) throws IOException {
         generation++;
-        file.write((long) slot * Layout.BLOCK_BYTES, encode(next, salt, generation));
+        file.write((long) slot * Layout.BLOCK_BYTES, encode(next, salt, generation, block.clear()));
         mark = next;
     }
 
@@ -92,7 +93,10 @@ final class MarkFile implements Closeable {
     }
 
     private static ByteBuffer encode(Mark mark, Bytes salt, long generation) {
-        ByteBuffer out = ByteBuffer.allocate(Layout.BLOCK_BYTES);
+        return encode(mark, salt, generation, ByteBuffer.allocate(Layout.BLOCK_BYTES));
+    }
+
+    private static ByteBuffer encode(Mark mark, Bytes salt, long generation, ByteBuffer out) {
         out.putLong(MAGIC).putInt(Layout.VERSION);
         out.put(mark.status().code()).put(Mark.code(mark.durability()));
         out.put((byte) (mark.clean() ? 1 : 0)).put((byte) 0);

@@ -22,6 +22,8 @@ final class KeepAlive extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(KeepAlive.class);
     private static final byte[] EMPTY_FRAME = new byte[Integer.BYTES];
     private static final long MOST_PENDING_BYTES = 1 << 20;
+    /** The periods of all connections end at so many times in each period, so that they share wake-ups. */
+    private static final int STEPS = 8;
 
     private final Connection connection;
     private final Rejections rejections;
@@ -46,7 +48,9 @@ final class KeepAlive extends ChannelDuplexHandler {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        next = ctx.executor().schedule(() -> endPeriod(ctx), periodNanos, TimeUnit.NANOSECONDS);
+        long step = Math.max(1, periodNanos / STEPS);
+        long offStep = Math.floorMod(System.nanoTime() + step / 2, step) - step / 2;
+        next = ctx.executor().schedule(() -> endPeriod(ctx), periodNanos - offStep, TimeUnit.NANOSECONDS);
     }
 
     @Override

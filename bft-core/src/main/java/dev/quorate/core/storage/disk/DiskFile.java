@@ -12,7 +12,7 @@ public interface DiskFile extends Closeable {
     /** Reads until {@code into} is full or the file ends; returns the number of bytes read, 0 at or after the end. */
     int read(long position, ByteBuffer into) throws IOException;
 
-    /** Writes all that remains in {@code from}; the file grows if it has to. */
+    /** Writes all that remains in {@code from}; the file grows if it has to. The caller may reuse the buffer afterwards. */
     void write(long position, ByteBuffer from) throws IOException;
 
     /** Cuts the file off; a file that is not longer stays as it is. */
