@@ -169,7 +169,9 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
         ByteArrayOutputStream key = new ByteArrayOutputStream();
         key.writeBytes(prefix.unsafeArray());
         key.write(kind);
-        Arrays.stream(parts).forEach(part -> key.writeBytes(part.unsafeArray()));
+        for (Bytes part : parts) {
+            key.writeBytes(part.unsafeArray());
+        }
         return Bytes.wrap(key.toByteArray());
     }
 

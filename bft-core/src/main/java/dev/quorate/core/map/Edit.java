@@ -96,6 +96,8 @@ final class Edit {
             child = to < node.count()
                     ? child.append(open(node.child(to++)))
                     : open(node.child(--from)).append(child);
+        } else if (!isTooLarge(child) && child.key(0).equals(node.key(from))) {
+            return node.withChild(from, new Link(child, at, budget));
         }
         return node.replace(from, to, parentOf(child));
     }

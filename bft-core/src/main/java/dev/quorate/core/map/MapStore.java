@@ -34,8 +34,11 @@ public final class MapStore implements Closeable {
     public record Memory(long cacheBytes, long unwrittenBytes) {
         /** A share of this process's heap. */
         public static Memory ofHeap() {
-            long heap = Runtime.getRuntime().maxMemory();
-            return new Memory(Math.min(heap / 8, 128 << 20), Math.min(heap / 16, 32 << 20));
+            return of(Runtime.getRuntime().maxMemory());
+        }
+
+        static Memory of(long heapBytes) {
+            return new Memory(heapBytes / 8, Math.min(heapBytes / 16, 32 << 20));
         }
     }
 
@@ -185,7 +188,7 @@ public final class MapStore implements Closeable {
             attempt(() -> engine.write(changes, sync));
             health.check();
             changed.forEach((link, content) -> {
-                nodes.remember(link.id(), content);
+                nodes.remember(link.id(), link.follow(NodeSource.NONE).stored(content));
                 link.onStored();
             });
             nodesWritten += changed.size();

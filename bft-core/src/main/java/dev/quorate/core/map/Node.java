@@ -147,17 +147,23 @@ public final class Node {
 
     /** The last entry whose key is at most {@code key}; -1 if there is none. */
     int floor(Bytes key) {
+        byte[] sought = key.unsafeArray();
         int low = 0;
         int high = count() - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            if (key(middle).compareTo(key) <= 0) {
+            if (compareKey(middle, sought) <= 0) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
             }
         }
         return high;
+    }
+
+    private int compareKey(int entry, byte[] other) {
+        int from = starts[entry] + Short.BYTES;
+        return Arrays.compareUnsigned(bytes, from, from + keyLength(entry), other, 0, other.length);
     }
 
     boolean isChild(int entry) {
@@ -219,7 +225,7 @@ public final class Node {
 
     /** The node's bytes, with the ids that {@code ids} gives its changed children. */
     Bytes encode(Function<Link, NodeId> ids) {
-        if (changed == null || level() == VALUE) {
+        if (changed == null || !hasChildren()) {
             return Bytes.wrap(bytes);
         }
         ByteBuffer out = ByteBuffer.wrap(bytes.clone());
@@ -241,6 +247,18 @@ public final class Node {
         result.copy(from, inserted, 0, inserted.count());
         result.copy(from + inserted.count(), this, to, count());
         return result;
+    }
+
+    /** A node in which an entry keeps its key and gets another child. Both nodes share their bytes. */
+    Node withChild(int entry, Link child) {
+        Link[] children = changed == null ? new Link[count()] : changed.clone();
+        children[entry] = child;
+        return new Node(bytes, starts, children);
+    }
+
+    /** What {@link #parse} would make of this node's {@linkplain #encode encoding}. */
+    Node stored(Bytes encoding) {
+        return new Node(encoding.unsafeArray(), starts, null);
     }
 
     Node append(Node next) {

@@ -1,17 +1,54 @@
 package dev.quorate.core.map;
 
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The nodes that were used last, up to a total size. Thread-safe. */
+/**
+ * The nodes that were used last, up to a total size. Thread-safe.
+ *
+ * <p>The JVM's collector copies each node that stays for a while, so caching nodes that nobody uses again is costly. The cache
+ * therefore keeps a credit. A node that is evicted unused lowers the credit, and a node's first hit raises it. Without credit, the
+ * cache admits only a sample of the nodes. Further hits do not count, or one leaf that every call reads would pay for all others.
+ */
 final class NodeCache {
     /** The heap that a cached node takes beside its bytes and offsets. */
     private static final int OVERHEAD_BYTES = 200;
 
-    private final Map<NodeId, Node> nodes = new LinkedHashMap<>(16, 0.75f, true);
+    /** A node that is used again pays for this many that are not. */
+    private static final int CREDIT_FOR_A_HIT = 8;
+
+    private static final int MAX_CREDIT = 4096;
+
+    /** Without credit, one in this many nodes is admitted, so that the cache notices when the load changes. */
+    private static final int SAMPLING = 16;
+
+    private static final int RECENT_NODES = 64;
+
+    private static final class Entry {
+        private final NodeId id;
+        private final Node node;
+        private boolean wasHit;
+
+        Entry(NodeId id, Node node) {
+            this.id = id;
+            this.node = node;
+        }
+
+        long weight() {
+            return OVERHEAD_BYTES + node.length() + (long) Integer.BYTES * node.count();
+        }
+    }
+
+    private final Map<NodeId, Entry> admitted = new LinkedHashMap<>(16, 0.75f, true);
+    /** The latest small nodes, admitted or not, by their hash. A put after a get finds its leaf here, which earns no credit. */
+    private final Entry[] recent = new Entry[RECENT_NODES];
+
     private final long maxBytes;
     private long bytes;
+    private int credit = MAX_CREDIT;
+    private int offersWithoutCredit;
 
     NodeCache(long maxBytes) {
         this.maxBytes = maxBytes;
@@ -19,30 +56,57 @@ final class NodeCache {
 
     /** Null if it is not there. */
     synchronized Node get(NodeId id) {
-        return nodes.get(id);
+        Entry entry = admitted.get(id);
+        Entry latest = recent[slot(id)];
+        if (latest != null && latest.id.equals(id)) {
+            return latest.node;
+        } else if (entry == null) {
+            return null;
+        } else if (!entry.wasHit) {
+            entry.wasHit = true;
+            credit = Math.min(MAX_CREDIT, credit + CREDIT_FOR_A_HIT);
+        }
+        return entry.node;
     }
 
     synchronized void put(NodeId id, Node node) {
-        if (node.length() > maxBytes / 16 || nodes.put(id, node) != null) {
+        if (node.length() > maxBytes / 16) {
             return;
         }
-        bytes += weight(node);
-        for (Iterator<Node> oldest = nodes.values().iterator(); bytes > maxBytes; oldest.remove()) {
-            bytes -= weight(oldest.next());
+        Entry entry = new Entry(id, node);
+        if (node.length() <= Edit.MAX_LEAF_BYTES) {
+            recent[slot(id)] = entry;
+        }
+        if ((credit > 0 || ++offersWithoutCredit % SAMPLING == 0) && admitted.putIfAbsent(id, entry) == null) {
+            bytes += entry.weight();
+            evict();
+        }
+    }
+
+    private void evict() {
+        for (Iterator<Entry> oldest = admitted.values().iterator(); bytes > maxBytes; oldest.remove()) {
+            Entry evicted = oldest.next();
+            bytes -= evicted.weight();
+            if (!evicted.wasHit && credit > 0) {
+                credit--;
+            }
         }
     }
 
     synchronized void remove(NodeId id) {
-        Node removed = nodes.remove(id);
-        bytes -= removed == null ? 0 : weight(removed);
+        recent[slot(id)] = null;
+        Entry removed = admitted.remove(id);
+        bytes -= removed == null ? 0 : removed.weight();
     }
 
     synchronized void clear() {
-        nodes.clear();
+        Arrays.fill(recent, null);
+        admitted.clear();
         bytes = 0;
+        credit = MAX_CREDIT;
     }
 
-    private static long weight(Node node) {
-        return OVERHEAD_BYTES + node.length() + (long) Integer.BYTES * node.count();
+    private static int slot(NodeId id) {
+        return Math.floorMod(id.hashCode(), RECENT_NODES);
     }
 }

@@ -16,6 +16,9 @@ final class NodeTable {
     private static final byte WHOLE = 'n';
     private static final byte PARTIAL = 'p';
 
+    /** The leaves of a large map would fill any cache, and the operating system caches their files anyway. */
+    private static final long MAX_CHILDLESS_BYTES = 16 << 20;
+
     private final StateEngine engine;
 
     /** Apart from each other, because a stream of leaves would evict the inner nodes, which are used far more often. */
@@ -25,8 +28,9 @@ final class NodeTable {
 
     NodeTable(StateEngine engine, long cacheBytes) {
         this.engine = engine;
-        parents = new NodeCache(cacheBytes - cacheBytes / 8);
-        childless = new NodeCache(cacheBytes / 8);
+        long childlessBytes = Math.min(cacheBytes / 8, MAX_CHILDLESS_BYTES);
+        parents = new NodeCache(cacheBytes - childlessBytes);
+        childless = new NodeCache(childlessBytes);
     }
 
     // --- reading
@@ -103,8 +107,8 @@ final class NodeTable {
     }
 
     /** Caches a node that has just been written. */
-    void remember(NodeId id, Bytes content) {
-        cacheOf(id).put(id, Node.parse(content));
+    void remember(NodeId id, Node node) {
+        cacheOf(id).put(id, node);
     }
 
     void forgetAll() {

@@ -116,4 +116,18 @@ class TreeTest {
 
         assertThat(nodes.values().stream().mapToInt(node -> node.at(0)).max()).hasValue(4);
     }
+
+    @Test
+    void aNodeWithAnotherChildSharesTheBytesAndLeavesThemUnchanged() {
+        Bytes key = Bytes.fromHex("01");
+        Link first = new Link(NodeId.of(FIRST, key, false));
+        Link second = new Link(NodeId.of(FIRST, Bytes.EMPTY, false));
+        Node before = Node.parse(Node.of(2, key, first).encode(Link::id));
+
+        Node after = before.withChild(0, second);
+
+        assertThat(after.content().unsafeArray()).isSameAs(before.content().unsafeArray());
+        assertThat(after.stored(after.encode(Link::id)).childIds()).containsExactly(second.id());
+        assertThat(before.childIds()).containsExactly(first.id());
+    }
 }
