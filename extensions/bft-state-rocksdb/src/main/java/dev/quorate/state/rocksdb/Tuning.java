@@ -1,5 +1,7 @@
 package dev.quorate.state.rocksdb;
 
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.Objects;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -24,7 +26,26 @@ final class Tuning implements AutoCloseable {
     /** Fixed, so that a later RocksDB writes nothing that an earlier release cannot read. */
     private static final int TABLE_FORMAT = 7;
 
+    private static final int MIN_OPEN_FILES = 1000;
+    private static final int MAX_OPEN_FILES = 1 << 20;
+
     private final Filter filter = new BloomFilter(10);
+    private final int openFiles;
+
+    Tuning() {
+        this(
+                ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                        ? unix.getMaxFileDescriptorCount()
+                        : 0);
+    }
+
+    /**
+     * A read costs six times as much if its table has to be opened again, so tables get a quarter of the process's file descriptors.
+     * Larger tables would need as much memory, and more free room for a compaction.
+     */
+    Tuning(long fileDescriptors) {
+        openFiles = (int) Math.max(MIN_OPEN_FILES, Math.min(fileDescriptors / 4, MAX_OPEN_FILES));
+    }
 
     /** New options, which the caller closes before this. */
     Options options() {
@@ -63,7 +84,7 @@ final class Tuning implements AutoCloseable {
                         .setFormatVersion(TABLE_FORMAT)
                         .setNoBlockCache(true)
                         .setFilterPolicy(filter))
-                .setMaxOpenFiles(1000)
+                .setMaxOpenFiles(openFiles)
                 .setMaxFileOpeningThreads(1)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setMaxWriteBufferNumber(2)
