@@ -33,6 +33,8 @@ public interface BftClient extends AutoCloseable {
      * 64 times {@code requestsPerSession} operations are already waiting, besides those that may be under way. If operations
      * wait in the client for half their timeout, and their queue does not become shorter although results arrive, the client also
      * refuses those that have waited for longer than {@code clientRetryMillis}, in favour of newer ones, until none waits any more.
+     * Meanwhile it refuses new operations that would wait for that long. A refused operation's future may have failed already when
+     * this method returns.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long

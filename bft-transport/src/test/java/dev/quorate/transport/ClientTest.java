@@ -25,8 +25,10 @@ import dev.quorate.testing.Counter;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -303,5 +305,67 @@ class ClientTest {
             assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.OVERLOADED);
             assertThat(waiting).noneMatch(CompletableFuture::isDone);
         }
+    }
+
+    /** A client without replicas whose queue is full. */
+    private static BftClient overloadedClient() throws IOException {
+        BftClient client = ClusterKeys.of(4, 1, Patience.limits().with(Limit.REQUESTS_PER_SESSION, 1))
+                .connect(0);
+        for (int i = 0; i < 65; i++) {
+            var unused = client.invoke(Counter.add(1));
+        }
+        assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.OVERLOADED);
+        return client;
+    }
+
+    private static Throwable failureOf(CompletableFuture<?> future) {
+        return future.handle((result, failure) -> failure).join();
+    }
+
+    @Test
+    void anOverloadedClientRefusesAtOnceWithTheUsualExceptionsAndMakesFewNewOnes() throws IOException {
+        BftClient client = overloadedClient();
+        try (client) {
+            Set<Throwable> wrappers = new HashSet<>();
+            int atOnce = 0;
+            for (int i = 0; i < 32; i++) {
+                CompletableFuture<byte[]> call =
+                        i % 2 == 0 ? client.invoke(Counter.add(1)) : client.read(Counter.add(0));
+                atOnce += call.isDone() ? 1 : 0;
+                assertFails(call::join, Reason.OVERLOADED);
+                assertThat(failureOf(call)).isInstanceOf(InvocationException.class);
+                for (CompletableFuture<?> stage : List.of(
+                        call.thenApply(result -> 1),
+                        call.thenCompose(result -> call),
+                        call.thenAccept(result -> {}),
+                        call.thenRun(() -> {}))) {
+                    assertThat(failureOf(stage))
+                            .isExactlyInstanceOf(CompletionException.class)
+                            .cause()
+                            .isSameAs(failureOf(call));
+                    wrappers.add(failureOf(stage));
+                }
+            }
+            assertThat(atOnce).isGreaterThanOrEqualTo(31);
+            assertThat(wrappers)
+                    .as("the shared one, and those of one call that the event loop refused")
+                    .hasSize(5);
+        }
+        assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.CLOSED);
+    }
+
+    @Test
+    void aHandlerThatRepeatsItsRefusedCallDoesNotOverflowTheStack() throws IOException {
+        try (BftClient client = overloadedClient()) {
+            assertThat(stackDepthAfterRepeating(client, 500).join()).isLessThan(500);
+        }
+    }
+
+    private static CompletableFuture<Integer> stackDepthAfterRepeating(BftClient client, int times) {
+        return times == 0
+                ? CompletableFuture.completedFuture(new Throwable().getStackTrace().length)
+                : client.invoke(Counter.add(1))
+                        .thenApply(result -> Integer.MAX_VALUE)
+                        .exceptionallyCompose(failure -> stackDepthAfterRepeating(client, times - 1));
     }
 }

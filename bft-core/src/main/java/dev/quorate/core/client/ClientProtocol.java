@@ -109,6 +109,8 @@ public final class ClientProtocol {
 
     private long openedAt;
     private boolean isClosing;
+    /** Whether the queue had no room for the latest invocation. */
+    private boolean refusedLast;
 
     private long lastInvocation;
     private long lastNumber;
@@ -175,6 +177,14 @@ public final class ClientProtocol {
     /** The view in which the client believes the replicas to be. */
     public View view() {
         return view;
+    }
+
+    /**
+     * Whether the latest invocation was refused for overload, and the next one would be, too. Until the next event, a host may then
+     * refuse invocations by itself. So a host never refuses a part of a burst that the queue takes whole.
+     */
+    public boolean isRefusing() {
+        return refusedLast && isFull();
     }
 
     /** The requests that a replica may have missed while it was not connected, oldest first. */
@@ -284,7 +294,7 @@ public final class ClientProtocol {
 
     /** Orders a request for a checkpoint, after the earlier invocations. {@link PendingProofs} does the rest. */
     private void prove(ClientEvent.Prove prove, List<ClientEffect> effects) {
-        if (proofs.mayAdd() && waiting.size() < mayWait()) {
+        if (proofs.mayAdd() && !isFull()) {
             invoke(new ClientEvent.Invoke(prove.ticket(), Bytes.EMPTY, Request.Kind.CHECKPOINT, true), effects);
             proofs.add(lastInvocation, prove);
         } else {
@@ -294,7 +304,8 @@ public final class ClientProtocol {
 
     /** Has an invocation ordered, now or when its turn comes; false if that would be too many. */
     private boolean admit(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
-        if (waiting.size() >= mayWait()) {
+        refusedLast = isFull();
+        if (refusedLast) {
             effects.add(new ClientEffect.Fail(invoke.ticket(), InvocationException.Reason.OVERLOADED));
             return false;
         }
@@ -319,9 +330,13 @@ public final class ClientProtocol {
                 effects.add(new ClientEffect.StopTimer(deadline(next)));
                 giveUp(next, InvocationException.Reason.OVERLOADED, effects);
             } else {
-                start(next, waiting.remove(next));
+                start(next, waiting.startFirst(times.now()));
             }
         }
+    }
+
+    private boolean isFull() {
+        return waiting.size() >= mayWait() || waiting.shedsNew();
     }
 
     /** The queue also holds the invocations that would be under way if the session were open and nothing held them back. */

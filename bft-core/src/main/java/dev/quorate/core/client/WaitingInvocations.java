@@ -14,7 +14,8 @@ import java.util.TreeMap;
  * sheds load, like CoDel (RFC 8289). It becomes overloaded if invocations leave it after more than half their timeout, and it has
  * not become shorter one retransmission timeout later. The backlog of a burst or an outage does become shorter, and so gets its full
  * timeout. The queue stays overloaded until it is empty. Meanwhile, invocations that have waited for longer than the retransmission
- * timeout are refused in favour of those that have not.
+ * timeout are refused in favour of those that have not. Refusing a new invocation is cheaper, so an overloaded queue
+ * also takes no more invocations than have lately started within that time.
  */
 final class WaitingInvocations {
     private record Waiting(ClientEvent.Invoke invoke, long since, boolean wasSent) {}
@@ -31,7 +32,16 @@ final class WaitingInvocations {
     /** What the queue has to fall below. Null unless the last invocation that left it had waited for long. */
     private Backlog backlog;
 
+    /** An overloaded queue takes at least this many, so that the requests of one round trip do not empty it. */
+    private int minCapacity;
+    /** When the current period began. A period lasts for {@link #shortWait}, and until the next start. */
+    private long periodBegan;
+
+    private int startedInPeriod;
+    private int startedInLastPeriod;
+
     void configure(Limits limits) {
+        minCapacity = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
         longWait = limits.period(Limit.CLIENT_TIMEOUT).toNanos() / 2;
         shortWait = Math.min(longWait, limits.period(Limit.CLIENT_RETRY).toNanos());
     }
@@ -49,6 +59,8 @@ final class WaitingInvocations {
         if (isEmpty()) {
             isOverloaded = false;
             backlog = null;
+            periodBegan = now;
+            startedInPeriod = 0;
         }
         byInvocation.put(invocation, new Waiting(invoke, now, wasSent));
         invocationByTicket.put(invoke.ticket(), invocation);
@@ -77,6 +89,22 @@ final class WaitingInvocations {
                 && !byInvocation.firstEntry().getValue().wasSent()
                 && waited > shortWait
                 && now - byInvocation.lastEntry().getValue().since() <= shortWait;
+    }
+
+    /** Whether a new invocation has to be refused, because it would wait for too long. */
+    boolean shedsNew() {
+        return isOverloaded && size() >= Math.max(minCapacity, startedInLastPeriod);
+    }
+
+    /** Removes the {@linkplain #first first} invocation, which becomes a request. */
+    ClientEvent.Invoke startFirst(long now) {
+        if (now - periodBegan >= shortWait) {
+            periodBegan = now;
+            startedInLastPeriod = startedInPeriod;
+            startedInPeriod = 0;
+        }
+        startedInPeriod++;
+        return remove(first());
     }
 
     /** Null if that invocation does not wait. */

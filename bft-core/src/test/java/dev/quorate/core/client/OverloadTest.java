@@ -364,4 +364,41 @@ class OverloadTest {
         answer(1).stopsTimer(-1).completes(1, "A");
         assertThat(sent()).startsWith(2L);
     }
+
+    @Test
+    void aHostMayRefuseOnlyFromTheFirstRefusalUntilThereIsRoom() {
+        client.invokesAll(1, Collections.nCopies(65 * 64, "a").toArray(String[]::new))
+                .whatever();
+        assertThat(client.client().isRefusing()).isFalse();
+        client.invokes(0, "a").fails(0, Reason.OVERLOADED);
+        assertThat(client.client().isRefusing()).isTrue();
+        answer(1).whatever();
+        assertThat(client.client().isRefusing()).isFalse();
+    }
+
+    /** Offers new invocations until one is refused, and returns how many were taken. */
+    private int fillQueue() {
+        int taken = 0;
+        while (client.invokes(100 + taken, "a").take().stream().noneMatch(ClientEffect.Fail.class::isInstance)) {
+            taken++;
+        }
+        return taken;
+    }
+
+    @Test
+    void anOverloadedQueueTakesWhatStartsWithinARetransmissionTimeout() {
+        queueAfter(5_001, 100);
+        client.invokesAll(7, LARGE, LARGE, LARGE).whatever();
+        assertThat(refusedInARoundTrip()).containsExactly(4L);
+        assertThat(fillQueue()).as("one waits already").isEqualTo(2 * 64 - 1);
+        assertThat(client.client().isRefusing()).isTrue();
+
+        int waiting = 2 * 64;
+        for (int trip = 0; trip < 12; trip++) {
+            client.waits(25).whatever();
+            refusedInARoundTrip();
+            waiting += fillQueue() - client.client().inFlight().size();
+        }
+        assertThat(waiting).as("four round trips in 100 ms").isEqualTo(4 * 64);
+    }
 }

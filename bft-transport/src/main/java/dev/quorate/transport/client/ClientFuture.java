@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
  * A future that a client hands out. Waiting for it in a callback throws, because the blocked event loop could neither receive the
  * result nor fire the timeout. The futures that are derived from it do the same.
  */
-final class ClientFuture<T> extends CompletableFuture<T> {
+sealed class ClientFuture<T> extends CompletableFuture<T> permits RefusedFuture {
     private final ClientThreads threads;
 
     ClientFuture(ClientThreads threads) {

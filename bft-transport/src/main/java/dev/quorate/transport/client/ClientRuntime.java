@@ -64,6 +64,9 @@ public final class ClientRuntime implements BftClient {
 
     private static final AtomicLong LAST_SESSION = new AtomicLong();
 
+    private static final int REFUSALS_IN_A_ROW = 32;
+    private static final ThreadLocal<AtomicLong> REFUSALS = ThreadLocal.withInitial(AtomicLong::new);
+
     private final ClientThreads threads;
     private final EventLoop loop;
     private final NettySession session;
@@ -156,20 +159,25 @@ public final class ClientRuntime implements BftClient {
 
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {
-        return start(operation, session::invoke);
+        return start(operation, true, session::invoke);
     }
 
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
-        return start(operation, session::read);
+        return start(operation, !cluster().fastReads(), session::read);
     }
 
-    private CompletableFuture<byte[]> start(byte[] operation, BiConsumer<Bytes, CompletableFuture<byte[]>> invocation) {
+    private CompletableFuture<byte[]> start(
+            byte[] operation, boolean isOrdered, BiConsumer<Bytes, CompletableFuture<byte[]>> invocation) {
         int maxOperationBytes = session.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
         if (operation.length > maxOperationBytes) {
             throw new IllegalArgumentException(
                     "an operation of " + operation.length + " bytes exceeds the limit maxOperationBytes, "
                             + maxOperationBytes + ": split it, or raise the limit");
+        }
+        Optional<Refusal> refusal = session.refusal();
+        if (refusal.isPresent() && isOrdered && !closed.get() && mayRefuseOnThisThread()) {
+            return new RefusedFuture<>(threads, refusal.get());
         }
         Bytes copy = Bytes.copyOf(operation);
         CompletableFuture<byte[]> result = new ClientFuture<>(threads);
@@ -177,6 +185,11 @@ public final class ClientRuntime implements BftClient {
             result.completeExceptionally(Failures.of(Reason.CLOSED));
         }
         return result;
+    }
+
+    /** Leaves a few calls to the event loop. Otherwise a handler that repeats its refused call would recurse without end. */
+    private static boolean mayRefuseOnThisThread() {
+        return REFUSALS.get().incrementAndGet() % REFUSALS_IN_A_ROW != 0;
     }
 
     @Override

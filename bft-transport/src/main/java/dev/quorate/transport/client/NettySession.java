@@ -76,8 +76,9 @@ final class NettySession {
     private final OpenWatches watches = new OpenWatches();
     private final BackupAnswers backupAnswers = new BackupAnswers();
 
-    /** Shared by all refusals: a stack trace for each would cost more than the requests that succeed. */
-    private final InvocationException overloaded = Failures.of(Reason.OVERLOADED);
+    private final Refusal refusal = Refusal.create();
+    /** What the protocol said after its last event. */
+    private volatile boolean isRefusing;
 
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private Future<?> waking;
@@ -111,6 +112,11 @@ final class NettySession {
     /** The configuration that the client is in. On any thread, once it has been started. */
     ClusterConfig cluster() {
         return cluster;
+    }
+
+    /** Present while a new invocation would be refused for overload. On any thread. */
+    Optional<Refusal> refusal() {
+        return isRefusing ? Optional.of(refusal) : Optional.empty();
     }
 
     /** Has the replicas change their configuration; {@code inForce} completes when they have. */
@@ -211,10 +217,13 @@ final class NettySession {
     private void startCancellable(CompletableFuture<byte[]> result, LongConsumer step) {
         if (!result.isCancelled()) {
             start(result, step.andThen(ticket -> {
-                CompletableFuture<byte[]> unused = result.whenComplete((value, failure) -> {
+                // Not whenComplete, whose own future would wrap each failure in a new exception.
+                CompletableFuture<Void> unused = result.handle((value, failure) -> {
                     if (result.isCancelled()) {
+                        isRefusing = false; // The caller may use the room for its next call.
                         loop.execute(() -> withdraw(ticket));
                     }
+                    return null;
                 });
             }));
         }
@@ -270,6 +279,7 @@ final class NettySession {
 
     private void failAll(InvocationException why) {
         closed = Optional.of(why);
+        isRefusing = false;
         inspections.close();
         // A copy: completing may have the application call this client again.
         Map<Long, CompletableFuture<byte[]>> open = new TreeMap<>(invocations);
@@ -381,6 +391,11 @@ final class NettySession {
         }
 
         @Override
+        public void handled(ClientEvent event, List<ClientEffect> effects) {
+            isRefusing = closed.isEmpty() && driver.core().protocol().isRefusing();
+        }
+
+        @Override
         public void deliver(ClientEffect outcome) {
             if (outcome instanceof ClientEffect.Complete complete) {
                 complete(complete.ticket(), complete.result());
@@ -473,7 +488,7 @@ final class NettySession {
         CompletableFuture<byte[]> invocation = invocations.remove(ticket);
         if (invocation != null) {
             invocation.completeExceptionally(
-                    reason == Reason.OVERLOADED ? overloaded : notConnected.orElseGet(() -> Failures.of(reason)));
+                    reason == Reason.OVERLOADED ? refusal.direct() : notConnected.orElseGet(() -> Failures.of(reason)));
         }
     }
 }
