@@ -54,6 +54,9 @@ final class Tenures {
     private View view = View.ZERO;
     private long sinceNanos;
 
+    /** How much later than the first correct replica the last one has entered the epoch during this view. */
+    private long lateNanos;
+
     /** When a correct replica last started, or entered an epoch whose first state it has to fetch. */
     private long restartNanos;
 
@@ -105,6 +108,9 @@ final class Tenures {
             view = epoch.firstView(config.n());
             sinceNanos = world.now();
         }
+        if (epoch.equals(config.epoch())) {
+            lateNanos = world.now() - sinceNanos;
+        }
         Place before = places.put(began.replica(), new Place(epoch, 0));
         boolean lacksState = !epoch.isFirst() && !began.memory().states().containsKey(epoch.begin());
         if (before == null || before.epoch().equals(epoch) || lacksState) {
@@ -116,6 +122,7 @@ final class Tenures {
         if (target.compareTo(view) > 0) {
             judge(machine, target);
             view = target;
+            lateNanos = 0;
             sinceNanos = world.now();
         }
         if (target.compareTo(config.epoch().firstView(config.n())) > 0) {
@@ -158,7 +165,8 @@ final class Tenures {
         return !isStopped
                 && (disturbed == 0 || sinceNanos > disturbed + settlingNanos())
                 && correctMembers().allMatch(this::isInEpoch)
-                && neededNanos() <= atFastestClock(nanos(Limit.VIEW_TIMEOUT) - nanos(Limit.STATUS_INTERVAL));
+                && neededNanos() + excusedLatenessNanos()
+                        <= atFastestClock(nanos(Limit.VIEW_TIMEOUT) - nanos(Limit.STATUS_INTERVAL));
     }
 
     /** A replica notices by a STATUS what it has missed, and its last wish for another view stands for a timeout. */
@@ -183,6 +191,14 @@ final class Tenures {
                 + config.limits().get(Limit.CHECKPOINT_INTERVAL) * timing.maxExecutionNanos()
                 + timing.maxSnapshotNanos()
                 + plan.stateParts() * timing.maxSyncNanos();
+    }
+
+    /**
+     * A liar can withhold an epoch's last batch from a correct replica, which then enters the next epoch late, while its peers' timers run.
+     * That excuses no more time than a batch may need.
+     */
+    private long excusedLatenessNanos() {
+        return Math.min(lateNanos, neededNanos());
     }
 
     /** Replicas count status intervals, and the first one may end at once. */
