@@ -3,7 +3,6 @@ package dev.quorate.simulator.check;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.wire.Batches;
 import dev.quorate.simulator.check.local.LocalInvariantsChecker;
 import java.util.List;
 import java.util.Set;
@@ -24,8 +23,7 @@ public final class Invariants {
                 new CheckpointRootsChecker(),
                 new AcknowledgedSurvivesChecker(checkpointInterval),
                 new NoEquivocationChecker(),
-                new DurableFirstChecker(
-                        Quorums.of(config).q() - 1, Batches.nullBatch().digest()),
+                new DurableFirstChecker(config),
                 new EpochChecker(),
                 new BoundedMemoryChecker(MemoryBounds.of(config)));
     }

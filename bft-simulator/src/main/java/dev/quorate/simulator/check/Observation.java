@@ -84,9 +84,9 @@ public sealed interface Observation {
     record Said(long atNanos, ReplicaId replica, Verified<? extends Message> message) implements Observation {}
 
     /**
-     * A correct replica goes on as if these records were durable.
+     * A correct replica has written these records, or found them at a start.
      *
-     * @param durable whether they would survive a loss of power
+     * @param durable whether they would survive a loss of power now. Otherwise {@link Synced} says when
      */
     record Kept(long atNanos, ReplicaId replica, List<Verified<? extends Message>> records, boolean durable)
             implements Observation {
@@ -95,7 +95,13 @@ public sealed interface Observation {
         }
     }
 
-    /** A correct replica goes on as if the draft of the message with this digest were durable. */
+    /** A correct replica's disk now has all records and drafts so far in a way that survives a loss of power. */
+    record Synced(long atNanos, ReplicaId replica) implements Observation {}
+
+    /** A correct replica is about to start on a disk that has lost power or was damaged. Unsynced records may be gone. */
+    record PowerLost(long atNanos, ReplicaId replica) implements Observation {}
+
+    /** A correct replica has written the draft of the message with this digest. A {@link Kept} follows. */
     record DraftKept(long atNanos, ReplicaId replica, Digest message) implements Observation {}
 
     /** A counter that survives crashes moves for a correct replica's message with this digest. */
@@ -159,7 +165,7 @@ public sealed interface Observation {
     /** A correct replica carries out an effect that is neither a record nor for a timer. */
     record Applied(long atNanos, ReplicaId replica, Effect effect) implements Observation {}
 
-    /** A correct replica's record is durable. Unlike {@link Kept}, this has its place in the order of the effects. */
+    /** A correct replica's record is written. Unlike {@link Kept}, this has its place in the order of the effects. */
     record Stored(long atNanos, ReplicaId replica, Verified<? extends Message> record) implements Observation {}
 
     /** A session of a correct client has handled an event under this configuration. */

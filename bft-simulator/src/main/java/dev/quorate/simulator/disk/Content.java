@@ -25,6 +25,9 @@ final class Content {
     private final BitSet dirty = new BitSet();
     private boolean sizeIsDirty;
 
+    /** The number of the process that has written last. */
+    int lastWriter;
+
     /** One of the two sides. What is beyond its size is of no meaning. */
     private static final class Side {
         private byte[][] sectors = {ZEROS, ZEROS, ZEROS, ZEROS};
@@ -164,6 +167,10 @@ final class Content {
     /** Some sectors get there; and nobody will try the others again. */
     void failToSync() {
         dirty.stream().filter(sector -> random.chance(0.5)).forEach(this::writeBack);
+        dirty.clear();
+    }
+
+    void abandonWrites() {
         dirty.clear();
     }
 

@@ -103,6 +103,12 @@ public final class SimulatedDisk implements Disk {
         names.seen().values().stream().filter(file -> !files.contains(file)).forEach(file -> file.losePower(tearing));
     }
 
+    /** The worst loss of power: no sector that waits for a sync reaches the platter. */
+    public void loseAllUnsynced() {
+        names.seen().values().forEach(Content::abandonWrites);
+        losePower(false);
+    }
+
     /** The machine is shut down and started again in good order. */
     public void restart() {
         kill();
@@ -123,10 +129,15 @@ public final class SimulatedDisk implements Disk {
         content(name).flip(position, bits);
     }
 
-    /** Whether what is in the last of the files whose names begin like that would survive a loss of power. */
-    public boolean isLastSynced(String prefix) {
-        String last = names.seen().floorKey(prefix + Character.MAX_VALUE);
-        return last == null || !last.startsWith(prefix) || content(last).isSynced();
+    /** Whether all that this process has written to the files whose names begin like that would survive a loss of power. */
+    public boolean isSynced(String prefix) {
+        for (Content file :
+                names.seen().subMap(prefix, prefix + Character.MAX_VALUE).values()) {
+            if (file.lastWriter == life && !file.isSynced()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The names of all files, sorted. */
@@ -302,6 +313,7 @@ public final class SimulatedDisk implements Disk {
         @Override
         public void write(long position, ByteBuffer from) throws IOException {
             check();
+            content.lastWriter = life;
             int length = from.remaining();
             boolean ends = !dead && operations >= crashAt;
             if (ends) { // A system call that is cut short has done a part of it.

@@ -43,6 +43,8 @@ final class Cast {
     final int replicas;
     /** The party that lies; -1 if there is none. */
     final int liar;
+    /** Whether it matters which records are synced. */
+    final boolean losesPower;
 
     private final Map<ClusterConfig, MessageValidator> ofReplicas = new HashMap<>();
     private final Map<ClusterConfig, MessageValidator> ofClients = new HashMap<>();
@@ -51,6 +53,8 @@ final class Cast {
     Cast(SmallWorld world, CoreFactory cores) {
         this.members = world.members();
         this.cores = cores;
+        this.losesPower = world.crashes() > 0
+                || world.rounds().stream().anyMatch(round -> round.action.equals(Optional.of(new Input.Restart())));
         this.services = () -> service(world.map());
         this.model = () -> service(world.map().map(ServiceOnMap.Shape::withoutBallast));
         this.replicas = members.config().n();

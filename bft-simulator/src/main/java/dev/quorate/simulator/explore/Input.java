@@ -34,9 +34,12 @@ sealed interface Input {
         enum Moment {
             KILLED_AT_DISK,
             POWER_LOST_AT_DISK,
+            KILLED_BEFORE_SENDING,
+            /** All unsynced records are lost. At the disk, only some are. */
             POWER_LOST_BEFORE_SENDING
         }
     }
 
+    /** A replica starts again. If it still runs and no crash says otherwise, it first loses its power and all unsynced records. */
     record Restart() implements Input {}
 }

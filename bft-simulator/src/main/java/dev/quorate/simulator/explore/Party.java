@@ -26,6 +26,8 @@ abstract class Party {
     private long toldPrint;
     /** The fingerprint of what it has done since it was started last. */
     private long donePrint;
+    /** The fingerprint of the records that a loss of power would cost. */
+    private long unsyncedPrint;
 
     Party(World world, Peer peer) {
         this.world = world;
@@ -90,8 +92,16 @@ abstract class Party {
         donePrint = 1;
     }
 
+    final void leftUnsynced(long print) {
+        unsyncedPrint += Fingerprints.mix(print, 1);
+    }
+
+    final void synced() {
+        unsyncedPrint = 0;
+    }
+
     /** Stands for what it has sent, stored and executed, and for its status. The order of these does not matter. */
     final long print() {
-        return Fingerprints.mix(Fingerprints.mix(toldPrint, donePrint), statusPrint());
+        return Fingerprints.mix(Fingerprints.mix(toldPrint, donePrint + unsyncedPrint), statusPrint());
     }
 }

@@ -99,6 +99,7 @@ final class Reactions {
             points.add(new Input.Crash(Input.Crash.Moment.POWER_LOST_AT_DISK, point));
         }
         for (int point = 0; point <= replica.sends() - sends; point++) {
+            points.add(new Input.Crash(Input.Crash.Moment.KILLED_BEFORE_SENDING, point));
             points.add(new Input.Crash(Input.Crash.Moment.POWER_LOST_BEFORE_SENDING, point));
         }
         return points;

@@ -26,6 +26,7 @@ final class ReplicaParty extends Party {
 
     private final SimReplica replica;
     private ClusterConfig config;
+    private boolean isKilled;
     private long sends;
     private long crashAtSend = Long.MAX_VALUE;
 
@@ -47,7 +48,7 @@ final class ReplicaParty extends Party {
         try {
             super.apply(input);
         } catch (Crashed e) {
-            replica.crash(Ending.POWER_LOST);
+            crash();
         }
     }
 
@@ -70,16 +71,26 @@ final class ReplicaParty extends Party {
     }
 
     private void arm(Input.Crash crash) {
+        isKilled = crash.moment() == Input.Crash.Moment.KILLED_BEFORE_SENDING;
         switch (crash.moment()) {
             case KILLED_AT_DISK -> replica.endAtDiskOperation(crash.point(), Ending.KILLED);
             case POWER_LOST_AT_DISK -> replica.endAtDiskOperation(crash.point(), Ending.POWER_LOST);
-            case POWER_LOST_BEFORE_SENDING -> crashAtSend = sends + crash.point();
+            case KILLED_BEFORE_SENDING, POWER_LOST_BEFORE_SENDING -> crashAtSend = sends + crash.point();
+        }
+    }
+
+    private void crash() {
+        if (isKilled) {
+            replica.crash(Ending.KILLED);
+        } else {
+            replica.loseAllUnsynced();
         }
     }
 
     private void restart(boolean withDisk) {
         crashAtSend = Long.MAX_VALUE;
-        replica.crash(Ending.POWER_LOST);
+        crash();
+        isKilled = false;
         restarts();
         replica.restart(withDisk);
     }

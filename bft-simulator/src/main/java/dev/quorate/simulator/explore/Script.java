@@ -226,6 +226,12 @@ final class Script {
         return this;
     }
 
+    /** All replicas lose their power and their unsynced records, and start again. */
+    Script powerFailure() {
+        act(replicas(), new Input.Restart());
+        return this;
+    }
+
     // --- view change
 
     Script changeView() {

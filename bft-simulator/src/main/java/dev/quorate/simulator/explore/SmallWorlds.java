@@ -16,6 +16,7 @@ import dev.quorate.core.message.MessageType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -51,6 +52,8 @@ public final class SmallWorlds {
         add("epoch", epoch(), 1, last);
         add("epoch-transfer", epochAndTransfer(last), 1);
         add("rejoin", rejoin(last));
+        add("power-after-proposal", powerFailure(Script::propose), 0, last);
+        add("power-after-votes", powerFailure(Script::order), 0, last);
         add("checkpoint", checkpoint(), everybody);
         add("crash", crash(), everybody);
         add("two-view-changes", viewChanges(2), everybody);
@@ -86,6 +89,17 @@ public final class SmallWorlds {
                 .request(0)
                 .order()
                 .again(Script::propose)
+                .changeView()
+                .request(1)
+                .order();
+    }
+
+    /** All replicas lose their power. Another request then competes for the position, in that view and in the next. */
+    private Script powerFailure(UnaryOperator<Script> before) {
+        return before.apply(withTwoRequests().request(0))
+                .powerFailure()
+                .request(1)
+                .again(Script::order)
                 .changeView()
                 .request(1)
                 .order();

@@ -2,6 +2,7 @@ package dev.quorate.simulator.explore;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.pbft.Doubt;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.check.Observation;
@@ -97,6 +98,15 @@ final class Stage {
     private void observe(Observation observation) {
         if (observation instanceof Observation.Kept kept) {
             kept.records().forEach(record -> of(kept.replica()).did(Fingerprints.ofRecord(record)));
+            if (!kept.durable() && cast.losesPower) {
+                kept.records().forEach(record -> of(kept.replica()).leftUnsynced(Fingerprints.ofRecord(record)));
+            }
+        } else if (observation instanceof Observation.Synced synced) {
+            of(synced.replica()).synced();
+        } else if (observation instanceof Observation.Began began) {
+            of(began.replica()).synced();
+            Doubt.in(began.memory().metadata(), began.config().epoch())
+                    .ifPresent(doubt -> of(began.replica()).did(Fingerprints.of(doubt.encode())));
         } else if (observation instanceof Observation.DraftKept kept) {
             of(kept.replica()).did(Fingerprints.of(kept.message()));
         } else if (observation instanceof Observation.StateKept kept) {

@@ -116,12 +116,18 @@ final class EpochRun implements Network {
         world.journal()
                 .add(new SimEvent.Delivered(
                         world.now(), sentAtNanos, packet.from(), replica.peer(), packet.frame(), validation));
-        if (validation instanceof Validation.Accepted accepted) {
+        if (replica.defersVotes() && inbox.defer(packet.frame())) {
+            process.wake();
+        } else if (validation instanceof Validation.Accepted accepted) {
             outbox.delayNanos(accepted.message(), packet.from())
                     .ifPresent(nanos -> after(nanos, () -> take(accepted.message(), inbox)));
         } else if (validation instanceof Validation.Rejected rejected) {
-            world.coverage().count("rejected by validation: " + rejected.reason());
+            count(rejected);
         }
+    }
+
+    private void count(Validation.Rejected rejected) {
+        world.coverage().count("rejected by validation: " + rejected.reason());
     }
 
     private void after(long nanos, Runnable step) {
@@ -170,6 +176,12 @@ final class EpochRun implements Network {
         @Override
         public void answer(Bytes frame) {
             world.network().send(new Packet(replica.peer(), frame), machine);
+        }
+
+        @Override
+        public void dropped(Bytes frame, Optional<Validation.Rejected> reason) {
+            reason.ifPresent(EpochRun.this::count);
+            replica.reached(reason.isPresent() ? Situation.DEFERRED_VOTE_FORGED : Situation.SURPLUS_VOTE_DROPPED);
         }
 
         @Override
@@ -318,6 +330,11 @@ final class EpochRun implements Network {
         }
 
         @Override
+        public long nanoTime() {
+            return process.nanoTime();
+        }
+
+        @Override
         public void show(Observation observation) {
             replica.show(observation);
         }
@@ -334,7 +351,7 @@ final class EpochRun implements Network {
 
         @Override
         public boolean isDurable() {
-            return replica.disk().isLastSynced("log-");
+            return replica.disk().isSynced("log-");
         }
 
         @Override

@@ -39,6 +39,9 @@ public final class ReplicaWatch {
         /** The virtual time in nanoseconds. It may stand still. */
         long now();
 
+        /** What the replica's own monotonic clock shows. */
+        long nanoTime();
+
         /** Passes an observation to the checkers. */
         void show(Observation observation);
 
@@ -60,6 +63,7 @@ public final class ReplicaWatch {
     private final ClusterConfig config;
     private final Driver driver;
     private final Steps steps;
+    private final SyncWatch syncs;
     private final ExecutionLog executions = new ExecutionLog();
     /** What the checkers have seen last; null at first. */
     private ProtocolStatus shown;
@@ -73,6 +77,7 @@ public final class ReplicaWatch {
         this.config = config;
         this.driver = driver;
         this.steps = new Steps(machine, driver);
+        this.syncs = new SyncWatch(machine, config, driver);
     }
 
     /**
@@ -83,7 +88,10 @@ public final class ReplicaWatch {
         if (left) {
             return;
         }
-        if (event instanceof Event.Recovered recovered) {
+        syncs.look();
+        if (event instanceof Event.Drained) {
+            syncs.onRound();
+        } else if (event instanceof Event.Recovered recovered) {
             recovered(recovered);
         } else if (event instanceof Event.Executed executed) {
             executed(executed, effects);
@@ -105,6 +113,7 @@ public final class ReplicaWatch {
             kept(record.record());
             return;
         }
+        syncs.look();
         steps.applied(effect);
         if (effect instanceof Effect.Send send) {
             sent(send.message());
@@ -180,7 +189,7 @@ public final class ReplicaWatch {
         } else {
             validOwn(record).ifPresent(messages::add);
         }
-        driver.show(new Observation.Kept(driver.now(), machine, messages, driver.isDurable()));
+        driver.show(new Observation.Kept(driver.now(), machine, messages, syncs.onWritten()));
         steps.stored(messages.isEmpty() ? Optional.empty() : Optional.of(messages.get(0)));
     }
 

@@ -61,6 +61,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     private final Function<ClusterConfig, Outbox> outboxes;
     private final boolean watched;
+    private final boolean defersVotes;
     private final SimulatedDisk disk;
     private Durability durability = Durability.SYNC;
     private final Randomness random;
@@ -80,6 +81,9 @@ public final class SimReplica implements SimNetwork.Node {
     private boolean mayForget;
     /** How it will end when that is decided already. */
     private Optional<Ending> nextEnding = Optional.empty();
+
+    /** The boot of its machine in which it ran last. */
+    private String lastBoot = "";
 
     private boolean paused;
     /** How often it was paused or resumed: whether it still works on what had piled up. */
@@ -103,6 +107,8 @@ public final class SimReplica implements SimNetwork.Node {
         this.outboxes = outboxes;
         this.watched = watched;
         long number = id.value() + (long) copy * world.members().replicas().size();
+        this.defersVotes =
+                watched && world.seed().stream("deferred votes", number).chance(0.5);
         this.random = world.seed().stream("replica", number);
         int skew = world.members().config().limits().get(Limit.MAX_CLOCK_SKEW);
         int maxOffset = Math.min(MAX_WALL_CLOCK_OFFSET_MILLIS, skew * 3 / 10);
@@ -156,6 +162,11 @@ public final class SimReplica implements SimNetwork.Node {
     /** Whether the checkers see what it does. */
     public boolean isWatched() {
         return watched;
+    }
+
+    /** Whether it leaves PREPAREs to its rounds unverified, as production does under a light load. */
+    boolean defersVotes() {
+        return defersVotes;
     }
 
     /** Whether it runs, and is not being closed. */
@@ -257,6 +268,10 @@ public final class SimReplica implements SimNetwork.Node {
                 return;
             }
         }
+        if (lived && (mayForget || !disk.bootId().equals(lastBoot))) {
+            show(new Observation.PowerLost(world.now(), id));
+        }
+        lastBoot = disk.bootId();
         process.start();
     }
 
@@ -319,6 +334,9 @@ public final class SimReplica implements SimNetwork.Node {
     /** Its store is closed. The power may still fail afterwards. */
     void closed() {
         world.note("replica is closed", id, "is closed");
+        if (watched) {
+            world.situations().closed(id);
+        }
         end(ending());
     }
 
@@ -335,10 +353,19 @@ public final class SimReplica implements SimNetwork.Node {
         }
     }
 
-    /** Stops it at once, and its disk loses what was not synced. */
+    /** Stops it at once, and its disk loses some of what was not synced. */
     public void losePower() {
         nextEnding = Optional.of(damage.pick(List.of(Ending.POWER_LOST, Ending.TORN)));
         crash();
+    }
+
+    /** Stops it at once, by the worst loss of power. */
+    public void loseAllUnsynced() {
+        if (process != null) {
+            world.note("replica crashes", id, "crashes, and loses all that it has not synced");
+            end(Ending.KILLED);
+            disk.loseAllUnsynced();
+        }
     }
 
     /** Lets it end in the middle of something that it does to its disk, after {@code count} others. */

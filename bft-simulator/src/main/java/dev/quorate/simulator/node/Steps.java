@@ -20,9 +20,9 @@ final class Steps {
     /** An event or an effect that has not been shown yet. */
     private static final class Item {
         private final Object step;
-        /** Records become durable in groups, and so before their turn. */
-        private boolean isDurable;
-        /** The message in a durable record; empty for a draft. */
+        /** Records are written in groups, and so before their turn. */
+        private boolean isWritten;
+        /** The message in a written record; empty for a draft. */
         private Optional<Verified<? extends Message>> record = Optional.empty();
 
         private Item(Object step) {
@@ -33,7 +33,7 @@ final class Steps {
     private final ReplicaId machine;
     private final ReplicaWatch.Driver driver;
     private final Deque<Item> waiting = new ArrayDeque<>();
-    /** Those of them that are records, and not durable yet. */
+    /** Those of them that are records, and not written yet. */
     private final Deque<Item> unwritten = new ArrayDeque<>();
 
     private boolean halted;
@@ -81,10 +81,10 @@ final class Steps {
         return !(effect instanceof Effect.StartTimer || effect instanceof Effect.StopTimer);
     }
 
-    /** The next record is durable. */
+    /** The next record is written. */
     void stored(Optional<Verified<? extends Message>> record) {
         Item item = unwritten.remove();
-        item.isDurable = true;
+        item.isWritten = true;
         item.record = record;
         showWhatIsDue();
     }
@@ -105,7 +105,7 @@ final class Steps {
     private void showWhatIsDue() {
         while (!halted
                 && !waiting.isEmpty()
-                && (waiting.element().step instanceof Event || waiting.element().isDurable)) {
+                && (waiting.element().step instanceof Event || waiting.element().isWritten)) {
             Item item = waiting.remove();
             if (item.step instanceof Event event) {
                 driver.show(new Observation.Handled(driver.now(), machine, event));

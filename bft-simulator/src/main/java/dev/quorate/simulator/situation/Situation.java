@@ -102,6 +102,16 @@ public enum Situation {
     COUNTER_AHEAD("USIG: was ahead of the store", MINBFT),
     COUNTER_LOST("USIG: a volatile counter is lost", MINBFT),
 
+    // --- work that is put off or spared
+    RECORD_LOST("replica restarts without a record that it had written"),
+    BACKUP_ABSTAINS("backup in doubt commits a batch without a PREPARE of its own", PBFT),
+    BACKUP_IN_DOUBT_MISSED("backup in doubt asks for another view", PBFT),
+    PRIMARY_IN_DOUBT("primary in doubt resigns", PBFT),
+    DOUBT_OUTLASTS_STOP("replica is still in doubt after an orderly stop", PBFT),
+    SURPLUS_VOTE_DROPPED("replica drops a surplus PREPARE unverified", PBFT),
+    DEFERRED_VOTE_FORGED("replica finds a PREPARE forged when it is about to count it", PBFT),
+    REPLY_SPARED("primary spares its reply", PBFT),
+
     // --- epochs
     REJOINED("replica takes part again after it has lost its store"),
     REJOINS_MEET("REJOINs of two replicas are executed in one epoch"),

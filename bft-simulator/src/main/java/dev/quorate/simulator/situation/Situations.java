@@ -105,6 +105,21 @@ public final class Situations {
             completed(completed);
         } else {
             observeMap(observation);
+            observeSpared(observation);
+        }
+    }
+
+    private void observeSpared(Observation observation) {
+        if (observation instanceof Observation.Handled handled) {
+            at(handled.replica()).spared.onEvent();
+        } else if (observation instanceof Observation.Applied applied) {
+            at(applied.replica()).spared.applied(applied.replica(), applied.effect());
+        } else if (observation instanceof Observation.Kept kept) {
+            at(kept.replica()).spared.kept(kept);
+        } else if (observation instanceof Observation.Synced synced) {
+            at(synced.replica()).spared.onSynced();
+        } else if (observation instanceof Observation.Began began) {
+            at(began.replica()).spared.began(began);
         }
     }
 
@@ -140,6 +155,11 @@ public final class Situations {
                 at(sender.id()).reaches(situation);
             }
         }
+    }
+
+    /** A correct member has closed its store in order. */
+    public void closed(ReplicaId machine) {
+        at(machine).spared.onClosed();
     }
 
     /** A correct member's process ends, for whatever reason. */

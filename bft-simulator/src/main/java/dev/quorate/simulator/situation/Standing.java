@@ -13,6 +13,7 @@ final class Standing {
     private final Coverage coverage;
 
     final MapSituations map = new MapSituations(this);
+    final SparedWork spared = new SparedWork(this);
 
     ClusterConfig config;
 

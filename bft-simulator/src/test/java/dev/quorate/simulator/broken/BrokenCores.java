@@ -15,6 +15,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.minbft.MinBftReplica;
 import dev.quorate.core.minbft.MinBftRules;
+import dev.quorate.core.pbft.Doubt;
 import dev.quorate.core.pbft.PbftParts;
 import dev.quorate.core.pbft.PbftReplica;
 import dev.quorate.core.pbft.PbftRules;
@@ -28,12 +29,16 @@ import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.UiVerifier;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -153,6 +158,44 @@ public final class BrokenCores {
                 return right.status();
             }
         };
+    }
+
+    /** Replicas that vote after a crash as if they had lost nothing. */
+    public static CoreFactory withoutDoubt() {
+        return wrapped(right -> replacing(
+                right, event -> Stream.of(event instanceof Event.Recovered memory ? withoutDoubt(memory) : event)));
+    }
+
+    private static Event withoutDoubt(Event.Recovered memory) {
+        Map<String, Bytes> cells = new TreeMap<>(memory.metadata());
+        cells.remove(Doubt.CELL);
+        return new Event.Recovered(
+                memory.states(),
+                memory.records(),
+                memory.hasLostStore(),
+                memory.first(),
+                cells,
+                memory.carryover(),
+                memory.handovers());
+    }
+
+    /** Replicas that count their own vote before its sync: an execution overtakes the records of its step. */
+    public static CoreFactory executingBeforeTheSync() {
+        return wrapped(right -> new ReplicaProtocol() {
+            @Override
+            public List<Effect> handle(Event event) {
+                List<Effect> effects = new ArrayList<>(right.handle(event));
+                if (event instanceof Event.Received) {
+                    effects.sort(Comparator.comparing(effect -> !(effect instanceof Effect.Execute)));
+                }
+                return effects;
+            }
+
+            @Override
+            public ProtocolStatus status() {
+                return right.status();
+            }
+        });
     }
 
     /** Replicas that ignore one type of message. */

@@ -16,6 +16,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Replicas whose stores, or USIGs, have one mistake each. */
 public final class BrokenStores {
@@ -85,11 +86,46 @@ public final class BrokenStores {
                 effect -> effect instanceof Effect.Persist persist && Drafts.isDraft(persist.record()));
     }
 
-    private static final class Late implements ReplicaStore {
-        private final ReplicaStore right;
+    /** No mistake: a custom store that has only the methods that every store needs. */
+    public static CoreFactory withoutDeferredLog() {
+        return store(files -> owner -> {
+            OpenedStore opened = files.open(owner);
+            return new OpenedStore(new Plain(opened.store()), opened.recovered());
+        });
+    }
+
+    /** Nothing waits for the sync of the records of this type. */
+    public static CoreFactory notWaitingFor(MessageType type) {
+        return BrokenCores.rewriting(effect -> Stream.of(
+                effect instanceof Effect.Persist persist
+                                && !Drafts.isDraft(persist.record())
+                                && typeOf(persist.record()) == type.code()
+                        ? new Effect.Persist(persist.sequenceNumber(), persist.record(), false)
+                        : effect));
+    }
+
+    private static final class Late extends Plain {
         private List<LogEntry> waiting = List.of();
 
         private Late(ReplicaStore right) {
+            super(right);
+        }
+
+        @Override
+        public void append(List<LogEntry> entries) throws StoreException {
+            boolean records = entries.stream().anyMatch(LogEntry.Logged.class::isInstance);
+            super.append(waiting);
+            waiting = records ? entries : List.of();
+            if (!records) {
+                super.append(entries);
+            }
+        }
+    }
+
+    private static class Plain implements ReplicaStore {
+        private final ReplicaStore right;
+
+        private Plain(ReplicaStore right) {
             this.right = right;
         }
 
@@ -100,12 +136,7 @@ public final class BrokenStores {
 
         @Override
         public void append(List<LogEntry> group) throws StoreException {
-            boolean records = group.stream().anyMatch(LogEntry.Logged.class::isInstance);
-            right.append(waiting);
-            waiting = records ? group : List.of();
-            if (!records) {
-                right.append(group);
-            }
+            right.append(group);
         }
 
         @Override

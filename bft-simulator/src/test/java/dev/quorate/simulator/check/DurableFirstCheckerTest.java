@@ -33,8 +33,7 @@ final class DurableFirstCheckerTest {
     private static final Members MEMBERS =
             Members.create(new Seed(1), Protocol.PBFT, SimulatedSignatures.NAME, 4, 1, Limits.defaults());
 
-    private final DurableFirstChecker checker =
-            new DurableFirstChecker(2, Batches.nullBatch().digest());
+    private final DurableFirstChecker checker = new DurableFirstChecker(MEMBERS.config());
 
     private static <M extends ReplicaMessage> Verified<M> seal(M message) {
         int sender = message.replica().value();
@@ -64,13 +63,17 @@ final class DurableFirstCheckerTest {
 
     @Test
     void aCounterMovesOnlyForADraftThatIsKept() {
-        DurableFirstChecker counting = new DurableFirstChecker(2, Digest.sha256());
+        DurableFirstChecker counting = new DurableFirstChecker(MEMBERS.config());
         ReplicaId replica = new ReplicaId(1);
         Digest message = Digest.sha256(new byte[1]);
 
         assertThat(counting.observe(new Observation.Counted(0, replica, message)))
                 .isPresent();
         counting.observe(new Observation.DraftKept(0, replica, message));
+        assertThat(counting.observe(new Observation.Counted(0, replica, message)))
+                .as("only written")
+                .isPresent();
+        counting.observe(new Observation.Synced(0, replica));
         assertThat(counting.observe(new Observation.Counted(0, replica, message)))
                 .isEmpty();
     }

@@ -158,6 +158,13 @@ final class ExecutionInvariants extends LocalInvariant {
             }
             scheduled = install.sequenceNumber();
             afterVoid = scheduled;
+        } else if (effect instanceof Effect.Execute batch
+                && !batch.operations().isEmpty()
+                && run.knows.decisions(batch.sequenceNumber()).isEmpty()) {
+            // An own COMMIT is evidence only once it has left, and it leaves only after its sync.
+            run.breaks(
+                    Invariant.DURABLE_FIRST,
+                    "executes " + batch.sequenceNumber() + " before a quorum's votes are durable");
         } else if (answersRead(effect)) {
             reads();
         } else if (effect instanceof Effect.SendToClient && results.isPresent()) {

@@ -27,7 +27,7 @@ abstract class LocalInvariant {
     /** The replica has received, recovered or made a statement. */
     void learns(Statement statement) {}
 
-    /** A record is durable. */
+    /** A record is written. */
     void stores(Verified<? extends Message> record) {}
 
     /**

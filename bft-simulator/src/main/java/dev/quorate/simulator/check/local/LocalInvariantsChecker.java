@@ -40,6 +40,14 @@ public final class LocalInvariantsChecker implements Checker {
             replicas.get(applied.replica()).applied(applied.effect());
         } else if (observation instanceof Observation.Stored stored) {
             replicas.get(stored.replica()).stored(stored.record());
+        } else if (observation instanceof Observation.Kept kept
+                && !kept.durable()
+                && replicas.containsKey(kept.replica())) {
+            replicas.get(kept.replica()).restarts.onUnsynced();
+        } else if (observation instanceof Observation.Synced synced) {
+            replicas.get(synced.replica()).restarts.onSynced();
+        } else if (observation instanceof Observation.PowerLost lost) {
+            replicas.get(lost.replica()).restarts.onPowerLost();
         } else if (observation instanceof Observation.ClientHandled handled) {
             clients.handled(handled);
         } else if (observation instanceof Observation.Submitted request) {

@@ -16,6 +16,8 @@ import java.util.function.BiConsumer;
 
 /** Follows one correct replica: keeps its {@link ReplicaRun} up to date, and shows its invariants what it does. */
 final class ReplicaMonitor {
+    final RestartInvariants restarts = new RestartInvariants();
+
     private final Facts facts;
     private final BiConsumer<Invariant, String> breaches;
     private final CountingInvariants counting = new CountingInvariants();
@@ -34,7 +36,7 @@ final class ReplicaMonitor {
             new BatchInvariants(),
             new ExecutionInvariants(),
             new AgreedValuesInvariants(),
-            new RestartInvariants());
+            restarts);
 
     private ReplicaRun run;
     /** The frame of its own that was learned last in this run. Most are stored and then sent at once. */
