@@ -246,6 +246,11 @@ public final class Recovery implements Closeable {
         return log.changes();
     }
 
+    /** The positions that {@link #changes} cannot judge, because no backup records their results. */
+    public NumberRanges unrecorded() {
+        return log.unrecorded();
+    }
+
     /** The call that the service is executing, for a program that shows where it hangs. On any thread. */
     public Optional<NamedCall> runningCall() {
         return log.runningCall();

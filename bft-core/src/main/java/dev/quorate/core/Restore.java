@@ -49,6 +49,7 @@ public final class Restore {
     private BackupSet backups;
     private Optional<SequenceNumber> upTo = Optional.empty();
     private NumberRanges accepted = NumberRanges.NONE;
+    private NumberRanges unrecorded = NumberRanges.NONE;
 
     private Restore(BackupSet backups, SortedMap<String, Bytes> serviceFiles, Consumer<String> progress) {
         this.backups = backups;
@@ -214,13 +215,22 @@ public final class Restore {
                 target.folder(),
                 clusterId,
                 replicas,
-                (before, reached, changes, first) -> {
+                (before, reached, changes, uncompared, first) -> {
+                    unrecorded = uncompared;
                     requireAccepted(changes);
                     return new Outcome(configurer.of(before, first), reached, replicas);
                 },
                 progress);
         target.complete(outcome.config(), replicas);
         return outcome;
+    }
+
+    /**
+     * Once the tail has been executed: the positions whose results no backup records, so that a change there goes unnoticed. A loss of power
+     * can cost a store its last records of results.
+     */
+    public NumberRanges unrecorded() {
+        return unrecorded;
     }
 
     private void requireAccepted(ChangedResults changes) throws ChangedResultsException {

@@ -8,6 +8,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.NamedCall;
+import dev.quorate.core.NumberRanges;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
@@ -120,6 +121,11 @@ public final class Reexecution implements Closeable {
     /** After {@link #run}. */
     public ChangedResults changes() {
         return outcome.changes();
+    }
+
+    /** After {@link #run}. */
+    public NumberRanges unrecorded() {
+        return outcome.unrecorded();
     }
 
     /** After {@link #run}: ends the epoch at a checkpoint beyond all that was ordered, so that no replica has another state there. */

@@ -6,6 +6,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.NamedCall;
+import dev.quorate.core.NumberRanges;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
@@ -34,6 +35,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -50,8 +52,14 @@ final class Replay {
      * @param last the last position that has data of the old cluster
      * @param at the checkpoint up to which null batches follow
      * @param config the old cluster's configuration after that checkpoint
+     * @param unrecorded the positions with calls whose results nothing vouches for
      */
-    record Outcome(SequenceNumber last, SequenceNumber at, ClusterConfig config, ChangedResults changes) {}
+    record Outcome(
+            SequenceNumber last,
+            SequenceNumber at,
+            ClusterConfig config,
+            ChangedResults changes,
+            NumberRanges unrecorded) {}
 
     private final ClusterConfig config;
     private final Tail tail;
@@ -63,6 +71,7 @@ final class Replay {
 
     private final NavigableMap<SequenceNumber, List<NamedCall>> changed = new TreeMap<>();
     private final NavigableMap<SequenceNumber, List<Path>> sources = new TreeMap<>();
+    private final NavigableSet<SequenceNumber> unrecorded = new TreeSet<>();
     private final List<NamedCall> refused = new ArrayList<>();
     private final List<NamedCall> repeated = new ArrayList<>();
     private BiPredicate<ClientId, SequenceNumber> refusals = (client, at) -> false;
@@ -187,7 +196,12 @@ final class Replay {
                         end.configuration(), at, config.epoch().state()))
                 .orElse(config);
         recorded.forEach((givenUp, results) -> noteChange(givenUp, List.of(), results));
-        return new Outcome(reached, at, after, new ChangedResults(changed, sources));
+        return new Outcome(
+                reached,
+                at,
+                after,
+                new ChangedResults(changed, sources),
+                NumberRanges.NONE.with(unrecorded.stream().mapToLong(SequenceNumber::value)));
     }
 
     /** A batch may have been given up for its time. */
@@ -278,7 +292,12 @@ final class Replay {
     /** @param digests of the batch's results so far, after each of them: replicas record large results in portions */
     private void compare(SequenceNumber at, List<Digest> digests, Batch batch) {
         Set<Digest> unmet = new TreeSet<>(Objects.requireNonNullElse(recorded.remove(at), Set.of()));
+        boolean isWhole = digests.size() == 1 || unmet.contains(digests.get(digests.size() - 1));
         digests.forEach(unmet::remove);
+        // Replicas discard RESULTS at a stable checkpoint, whose state is compared instead.
+        if (unmet.isEmpty() && !isWhole && at.isAfter(tail.certificates().lastKey())) {
+            unrecorded.add(at);
+        }
         if (!unmet.isEmpty()) {
             noteChange(
                     at,

@@ -7,6 +7,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.MapService;
+import dev.quorate.core.NumberRanges;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
@@ -41,9 +42,11 @@ public final class Seeding {
          * @param old the old cluster's last configuration
          * @param last the last position with data of the old cluster
          * @param changes what the replay has changed or given up
+         * @param unrecorded the positions whose results it could not compare
          * @param first the epoch with which the new cluster begins
          */
-        T found(ClusterConfig old, SequenceNumber last, ChangedResults changes, Epoch first) throws IOException;
+        T found(ClusterConfig old, SequenceNumber last, ChangedResults changes, NumberRanges unrecorded, Epoch first)
+                throws IOException;
     }
 
     /** More positions than a cluster uses between a backup and its loss: 35 years of a thousand batches a second. */
@@ -85,7 +88,7 @@ public final class Seeding {
                 store.keep(begin, image);
             }
             Epoch first = new Epoch(outcome.config().epoch().number() + 1, 0, begin, image.root(begin));
-            T founded = founder.found(outcome.config(), outcome.last(), outcome.changes(), first);
+            T founded = founder.found(outcome.config(), outcome.last(), outcome.changes(), outcome.unrecorded(), first);
             for (SeededStore store : seeded) {
                 store.publish(List.of());
             }

@@ -174,7 +174,7 @@ public final class Parties {
         Bytes id = ClusterConfig.newClusterId(new SeededSecureRandom(random));
         ClusterFolder folder = new ClusterFolder(station.newPath("restored"));
         List<Integer> numbers = IntStream.range(0, config.n()).boxed().toList();
-        Seeding.Founder<Restored> founder = (old, reached, changes, first) -> {
+        Seeding.Founder<Restored> founder = (old, reached, changes, unrecorded, first) -> {
             revision = new Revision(files.checkpoint(), station.replayed(), Decision.Terms.NONE, changes.positions());
             return new Restored(
                     world.members().config().toBuilder()

@@ -6,6 +6,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.NumberRanges;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
@@ -17,7 +18,6 @@ import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.SimService;
-import dev.quorate.simulator.node.Ending;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.scenario.Scenario;
 import java.io.IOException;
@@ -44,9 +44,7 @@ final class Disaster {
         this.config = scenario.members().config();
         for (int number = 0; number < config.n(); number++) {
             SimReplica replica = scenario.replica(number);
-            if (replica.isUp()) {
-                replica.crash(Ending.POWER_LOST);
-            }
+            replica.loseAllUnsynced();
             Path store = Files.createDirectories(party(number).storeDirectory(number));
             Files.writeString(party(number).configFile(), config.toYaml());
             for (String name : replica.disk().names()) {
@@ -119,7 +117,7 @@ final class Disaster {
                 folder,
                 set.config().clusterId(),
                 List.of(0),
-                (old, last, changes, first) -> first,
+                (old, last, changes, unrecorded, first) -> service.unrecorded = unrecorded,
                 step -> {});
         return service;
     }
@@ -129,6 +127,11 @@ final class Disaster {
         private final SimService service = new SimService();
         private final Map<String, String> replayed = new HashMap<>();
         private long atCheckpoint;
+        private NumberRanges unrecorded;
+
+        NumberRanges unrecorded() {
+            return unrecorded;
+        }
 
         /** Whether the operation is in the checkpoint, or was replayed with the same result. */
         boolean has(String operation, String result) {

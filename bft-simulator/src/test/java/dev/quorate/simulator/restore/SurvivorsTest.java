@@ -121,6 +121,25 @@ class SurvivorsTest {
         assertThat(disaster.secondRounds()).isOne();
     }
 
+    /** The primary of MinBFT has then lost its backups' votes, too. */
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    @FirstCasesInGate
+    void aLossOfPowerCostsTheLastResultsButNoWrite(Protocol protocol) throws IOException {
+        Scenario scenario = cluster(protocol, 0);
+        for (int i = 0; i < 2; i++) {
+            invoke(scenario, 0);
+            scenario.runUntil(scenario.client(0)::isIdle, LATER);
+        }
+        Disaster disaster = new Disaster(scenario, directory);
+
+        for (List<Integer> survivors : List.of(List.of(0), List.of(1, 2))) {
+            Disaster.Sums restored = disaster.restore(disaster.merge(survivors));
+            assertThat(missing(scenario, restored)).isEmpty();
+            assertThat(restored.unrecorded()).hasToString("2");
+        }
+    }
+
     private static Scenario cluster(Protocol protocol, long seed) {
         return (protocol == Protocol.PBFT ? Scenario.pbft(4) : Scenario.minbft(3))
                 .seed(seed)

@@ -82,7 +82,10 @@ class RecoverCommandTest {
                     .contains("StackOverflowError in a call of overflow");
 
             assertThat(Notebook.run(0, "recover", folder(), backup, "--refuse", bad.getValue()))
-                    .contains("No result changes", "is carried out");
+                    .contains(
+                            "No result changes",
+                            "No backup records the results at " + bad.getValue().substring(2) + ",",
+                            "is carried out");
             cluster.startAll();
 
             assertThatThrownBy(bad.getKey()::get).hasMessageContaining("The administrators have refused this call");

@@ -50,6 +50,13 @@ final class ChangesOption {
         }
     }
 
+    static void listUnrecorded(NumberRanges positions, PrintWriter out) {
+        if (!positions.isEmpty()) {
+            out.println("No backup records the results at " + positions + ", so a change there goes unnoticed."
+                    + " Clients may have been told them if a store is missing or has lost power.");
+        }
+    }
+
     private static void listSources(ChangedResults changes, PrintWriter out) {
         Map<List<Path>, NumberRanges> positions = new LinkedHashMap<>();
         changes.sources()

@@ -272,6 +272,7 @@ public final class RecoverCommand implements Callable<Integer> {
         ChangeFile.describe(decision, inForce, out);
         listRefused(recovery, decision, out);
         ChangesOption.list(recovery.changes(), out);
+        ChangesOption.listUnrecorded(recovery.unrecorded(), out);
         if (inbox.backups().size() < inForce.n()) {
             out.println("Only the backups of all " + inForce.n() + " stores are sure to record every result.");
         }

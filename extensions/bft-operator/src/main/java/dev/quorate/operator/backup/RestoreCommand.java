@@ -152,6 +152,8 @@ public final class RestoreCommand implements Callable<Integer> {
                     ? restore.withKeysOf(old.orElseThrow(), path, service())
                     : restore.withCards(founding(loaded), path, old, service());
             progress.end();
+            ChangesOption.listUnrecorded(
+                    restore.unrecorded(), spec.commandLine().getOut());
             new RestoreReport(spec, path, old, loaded).print(restore, outcome, upTo != null, consent.accepted());
             InitCommand.warnIfNoFaultIsTolerated(spec, outcome.config());
             return 0;
