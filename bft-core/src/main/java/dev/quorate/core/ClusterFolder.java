@@ -111,7 +111,7 @@ public record ClusterFolder(Path path) {
 
     /**
      * Sets the versions of a cluster, before it is started for the first time. If the level allows it, client 0 may back
-     * up, and calls get the usual budget. {@link #create} alone makes a cluster at {@link Versions#FIRST}.
+     * up, calls get the usual budget, and a small cluster takes fewer checkpoints. {@link #create} alone makes a cluster at {@link Versions#FIRST}.
      */
     public void setVersions(Versions versions) throws IOException {
         ClusterConfig config = config();
@@ -121,7 +121,7 @@ public record ClusterFolder(Path path) {
                 .toList();
         ClusterConfig next = config.toBuilder()
                 .clients(clients)
-                .limits(config.limits().forNewCluster(versions))
+                .limits(config.limits().forNewCluster(versions).withFewerCheckpoints(config.n(), versions))
                 .versions(versions)
                 .build();
         DurableWrite.FOLDER_FILE.replace(configFile(), next.toYaml());

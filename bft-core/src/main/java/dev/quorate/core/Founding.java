@@ -136,7 +136,8 @@ public final class Founding {
                 cards.get(0).signatureScheme(),
                 replicas,
                 clients,
-                limits.forNewCluster(versions),
+                (epoch.isFirst() ? limits.withFewerCheckpoints(replicas.size(), versions) : limits)
+                        .forNewCluster(versions),
                 fastReads,
                 usigs,
                 administrators(),

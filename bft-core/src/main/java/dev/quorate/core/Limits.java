@@ -37,6 +37,8 @@ public final class Limits {
             Limit.MAX_CALL_READS, 250_000, Limit.MAX_CALL_READ_BYTES, 32 << 20, Limit.MAX_CALL_NODE_BYTES, 64 << 20));
 
     private static final int KEYED_CALL_MIB_OF_NEW_CLUSTER = 256;
+    private static final int SMALL_CLUSTER = 4;
+    private static final int INTERVAL_OF_SMALL_CLUSTER = 128;
 
     private static final Set<Limit> FROM_LEVEL_3 = EnumSet.range(Limit.MAX_CALL_READS, Limit.KEYED_CALL_SECONDS);
 
@@ -88,6 +90,18 @@ public final class Limits {
             }
         }
         return limits;
+    }
+
+    /**
+     * These limits for a new cluster of {@code n} replicas, with fewer checkpoints unless they set the interval or the window. A view change
+     * proves each position since the last checkpoint to each replica, so it would take too long with still fewer, or in a large cluster.
+     */
+    Limits withFewerCheckpoints(int n, Versions versions) {
+        boolean isSet = changed.containsKey(Limit.CHECKPOINT_INTERVAL) || changed.containsKey(Limit.WINDOW);
+        return isSet || n > SMALL_CLUSTER || !versions.has(Versions.Feature.DEFERRED_SYNCS)
+                ? this
+                : with(Limit.CHECKPOINT_INTERVAL, INTERVAL_OF_SMALL_CLUSTER)
+                        .with(Limit.WINDOW, 3 * INTERVAL_OF_SMALL_CLUSTER);
     }
 
     boolean hasBudget() {
