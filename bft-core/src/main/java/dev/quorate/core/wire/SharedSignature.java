@@ -26,6 +26,9 @@ final class SharedSignature {
     private static final byte[] NODE = {1};
     private static final int PLACE_BYTES = 1;
 
+    /** The node that this thread has hashed last on each level: its children, then its digest. Neighbours share most of their paths. */
+    private static final ThreadLocal<byte[][][]> LAST_PATH = ThreadLocal.withInitial(() -> new byte[MAX_LEVELS][3][]);
+
     private SharedSignature() {}
 
     /**
@@ -83,9 +86,12 @@ final class SharedSignature {
         byte[] bytes = proof.unsafeArray();
         int place = bytes[signatureLength] & 0xff;
         byte[] digest = leaf(content);
+        byte[][][] last = LAST_PATH.get();
+        int level = 0;
         for (int at = signatureLength + PLACE_BYTES; at < bytes.length; at += Digest.LENGTH) {
             byte[] beside = Arrays.copyOfRange(bytes, at, at + Digest.LENGTH);
-            digest = (place & 1) == 0 ? node(digest, beside) : node(beside, digest);
+            digest = (place & 1) == 0 ? node(digest, beside, last[level]) : node(beside, digest, last[level]);
+            level++;
             place >>= 1;
         }
         return contentOf(client, digest);
@@ -97,6 +103,15 @@ final class SharedSignature {
 
     private static byte[] node(byte[] left, byte[] right) {
         return Digest.sha256(NODE, left, right).toArray();
+    }
+
+    private static byte[] node(byte[] left, byte[] right, byte[][] last) {
+        if (!Arrays.equals(left, last[0]) || !Arrays.equals(right, last[1])) {
+            last[2] = node(left, right);
+            last[0] = left;
+            last[1] = right;
+        }
+        return last[2];
     }
 
     /** Names the client: a faulty one might put what looks like another's request into its own tree. */

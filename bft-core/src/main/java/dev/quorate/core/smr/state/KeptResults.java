@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -55,7 +57,7 @@ final class KeptResults {
     private static final class Client {
         private final ClientId id;
         private final NavigableMap<Long, NavigableMap<Long, KeptResult>> sessions = new TreeMap<>();
-        private final NavigableMap<Long, KeptResult> byOrder = new TreeMap<>();
+        private final Map<Long, KeptResult> byOrder = new LinkedHashMap<>();
         private long bytes;
 
         /** The bytes by which it is sorted among the others; -1 if it is not among them. */
@@ -140,7 +142,7 @@ final class KeptResults {
     }
 
     private void removeOldest(Client client) {
-        KeptResult oldest = client.byOrder.firstEntry().getValue();
+        KeptResult oldest = client.byOrder.values().iterator().next();
         client.sessions.computeIfPresent(oldest.request().session(), (session, results) -> {
             results.remove(oldest.request().number());
             return results.isEmpty() ? null : results;
