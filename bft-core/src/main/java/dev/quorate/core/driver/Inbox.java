@@ -86,13 +86,24 @@ public final class Inbox {
             channel.dropped(frame, Optional.empty());
             return Optional.empty();
         }
-        Validation validation = validator().validate(frame, channel.peer());
+        Validation validation = validateInRound(frame);
         if (validation instanceof Validation.Accepted accepted) {
             return Optional.of(new Work.Received(accepted.message(), channel));
         }
         hasForged = true;
         channel.dropped(frame, Optional.of((Validation.Rejected) validation));
         return Optional.empty();
+    }
+
+    /** An exception in a round would stop the replica, and no peer may bring that about. */
+    private Validation validateInRound(Bytes frame) {
+        try {
+            return validator().validate(frame, channel.peer());
+        } catch (RuntimeException e) {
+            return new Validation.Rejected(
+                    RejectionReason.MALFORMED,
+                    "validation failed with " + e.getClass().getName());
+        }
     }
 
     private MessageValidator validator() {

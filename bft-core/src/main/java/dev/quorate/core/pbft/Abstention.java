@@ -6,13 +6,14 @@ import java.util.Optional;
 
 /**
  * What a replica in {@link Doubt} leaves out: as a backup its PREPAREs, and as the primary its proposals. It still commits, executes and
- * replies. Nobody is in doubt in a later view, so the replica asks for one as soon as it is missed.
+ * replies. Nobody is in doubt in a later view, so the replica asks for one as soon as it is missed. If too few others are left, the
+ * primary gives up its view.
  */
 final class Abstention {
     private final PbftState state;
     private Optional<Doubt> doubt = Optional.empty();
-    /** The first position that lacked this replica's PREPARE at the last tick. */
-    private Optional<SequenceNumber> missedBefore = Optional.empty();
+    /** The first position that lacked PREPAREs at the last tick. */
+    private Optional<SequenceNumber> unpreparedBefore = Optional.empty();
 
     Abstention(PbftState state) {
         this.state = state;
@@ -33,17 +34,19 @@ final class Abstention {
 
     /** A status interval has passed. */
     void onTick() {
-        if (permitsProposals() || !state.synchronizer.isActive()) {
-            return;
-        }
-        Optional<SequenceNumber> missed = state.log.after(state.window.low()).stream()
+        Optional<SequenceNumber> unprepared = state.log.after(state.window.low()).stream()
                 .filter(slot -> slot.proposal != null && !slot.prepared && slot.decided == null)
                 .map(slot -> slot.sequenceNumber)
-                .filter(at -> !permitsPrepare(at))
                 .findFirst();
-        if (state.isPrimary() || (missed.isPresent() && missed.equals(missedBefore))) {
-            state.synchronizer.suspect(Suspicion.IN_DOUBT);
+        boolean isStuck = unprepared.isPresent() && unprepared.equals(unpreparedBefore);
+        unpreparedBefore = unprepared;
+        if (!state.synchronizer.isActive()) {
+            return;
         }
-        missedBefore = missed;
+        if (state.isPrimary() ? !permitsProposals() : isStuck && !permitsPrepare(unprepared.get())) {
+            state.synchronizer.suspect(Suspicion.IN_DOUBT);
+        } else if (state.isPrimary() && isStuck && state.synchronizer.needsThoseWhoAsk()) {
+            state.synchronizer.suspect(Suspicion.LACKS_VOTERS);
+        }
     }
 }

@@ -161,9 +161,10 @@ final class StatusHandler implements Retransmission.Progress {
         }
     }
 
+    /** A peer can lose a proposal after its PREPARE, but not after its COMMIT. */
     private boolean mayLackProposal(ReplicaId peer, Slot slot) {
         return slot.proposalFrame != null
-                && slot.prepares.voteOf(peer) == null
+                && (slot.prepared || slot.prepares.voteOf(peer) == null)
                 && slot.commits.voteOf(peer) == null
                 && !peer.equals(state.parts.primary());
     }

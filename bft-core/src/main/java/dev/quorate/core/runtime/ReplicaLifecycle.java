@@ -72,6 +72,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /** The verifiers of this epoch; empty in PBFT. */
     private Optional<KnownUsigs> usigs = Optional.empty();
 
+    private volatile boolean pretendsCrash;
     private Current current;
     /** Empty if this epoch syncs each record at once. */
     private Optional<DeferredLog> deferredLog = Optional.empty();
@@ -447,6 +448,11 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
 
     // --- close
 
+    /** Has the next start take the coming {@link #close} for a crash. For tests, on any thread. */
+    public void pretendCrash() {
+        pretendsCrash = true;
+    }
+
     /** Releases the USIG, the engine and the store. No thread may use them any more. Idempotent. */
     @Override
     public void close() {
@@ -456,6 +462,9 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         try (store;
                 map) {
             usig.close();
+            if (!pretendsCrash) {
+                store.afterLastVote();
+            }
         } catch (IOException e) {
             log.warn("The store could not be closed cleanly: {}", e.getMessage());
         } finally {

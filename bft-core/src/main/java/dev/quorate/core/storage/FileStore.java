@@ -87,7 +87,7 @@ public final class FileStore implements ReplicaStore {
         return on(new DirectoryDisk(directory), FileStoreSettings.of(durability));
     }
 
-    /** A store on a custom {@link Disk}. A new map is held on the heap, with a journal on that disk. */
+    /** A store on a custom {@link Disk}. A new map is held on the heap, with a journal on that disk. A thread that serves connections may write and sync the log. */
     public static StoreProvider on(Disk disk, FileStoreSettings settings) {
         return owner -> open(disk, owner, settings, Engines.HEAP);
     }

@@ -202,7 +202,7 @@ public final class MessageValidator {
             requireSameEpoch(envelope);
             requireSender(envelope, sender.id().value());
             return decode(envelope) instanceof Prepare vote ? Optional.of(vote) : Optional.empty();
-        } catch (RejectedException e) {
+        } catch (RejectedException | RuntimeException e) {
             return Optional.empty(); // Validation names the reason.
         }
     }

@@ -55,7 +55,7 @@ final class OrderingStepsTest extends Solo {
         Verified<MinCommit> vote = last(MinCommit.class);
         assertThat(step.effects())
                 .containsExactly(
-                        new Effect.Persist(seq(1), prepare.frame()),
+                        new Effect.Persist(seq(1), prepare.frame(), false),
                         new Effect.Persist(seq(2 * Cluster.WINDOW), vote.frame()),
                         new Effect.Broadcast(vote));
         assertThat(votesIn(ticks(2))).isEmpty();

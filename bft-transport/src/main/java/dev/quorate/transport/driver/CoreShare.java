@@ -5,10 +5,10 @@ import java.lang.management.ThreadMXBean;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Measures how much of a core one thread uses. Waiting for a disk or for a core does not count: more threads would not help there. */
+/** Measures how much of a core one thread uses. Waiting does not count: more threads get no more cores, and the syncs of a growing load serve larger batches. */
 final class CoreShare {
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final double HEAVY_SHARE = 0.75;
+    private static final double HEAVY_SHARE = 0.6;
 
     private final LongSupplier cpuNanos;
     private long sinceNanos;
@@ -28,7 +28,7 @@ final class CoreShare {
                 System.nanoTime());
     }
 
-    /** Whether a period has just ended in which the thread has nearly filled a core, or may have. */
+    /** Whether a period has just ended in which the thread has used most of a core, or may have. */
     boolean hasBeenHeavy(long nowNanos) {
         long passed = nowNanos - sinceNanos;
         if (passed < PERIOD_NANOS) {

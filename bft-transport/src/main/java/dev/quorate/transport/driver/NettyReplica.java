@@ -397,13 +397,18 @@ public final class NettyReplica implements ControlledReplica {
     @Override
     public void close() {
         awaitCheckpoint();
-        kill();
+        stop();
     }
 
     // --- for tests
 
     @Override
     public void kill() {
+        lifecycle.pretendCrash();
+        stop();
+    }
+
+    private void stop() {
         advanceTo(State.STOPPED);
         driver.stop();
         release();
@@ -507,7 +512,7 @@ public final class NettyReplica implements ControlledReplica {
             LOG.info("{} has been closed", id);
         } else {
             LOG.warn(
-                    "{} has been closed, but one of its threads does not end: see whether its service or its USIG hangs",
+                    "{} has been closed, but one of its threads does not end: see whether its service, its USIG or its disk hangs",
                     id);
         }
     }

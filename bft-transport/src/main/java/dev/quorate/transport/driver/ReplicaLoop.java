@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>Under a <i>light</i> load, the event loop that has brought work runs the rounds, with the write and the sync of the log, and takes the
  * service's results. That saves most wake-ups. The replica thread runs the rounds that timers begin, and applies effects that take long.
  *
- * <p>The load is <i>heavy</i> for a while after an event loop has nearly filled a core. Then the work spreads: an event loop runs a round only
+ * <p>The load is <i>heavy</i> for a while after an event loop has used most of a core. Then the work spreads: an event loop runs a round only
  * if the replica thread sleeps, and leaves it the disk and all further rounds.
  */
 final class ReplicaLoop {

@@ -26,7 +26,8 @@ import java.util.Set;
  * full result asks again, and then all replicas send it.
  *
  * <p>Under a correct primary of PBFT, enough backups are correct to convince a client. So the primary spares its reply, unless a backup is
- * disconnected, or a client has lately had to repeat a request.
+ * disconnected, or a client has lately had to repeat a request. It never spares the reply that begins or closes a session: a short
+ * one may not reach all backups.
  *
  * <p>Budget: the result of an executed request is resent once in a status interval. Requests are transferable, so
  * anybody may ask, again and again, for large results that go to somebody else.
@@ -64,7 +65,8 @@ public final class Replies {
     /** A request has just been executed. */
     public void executed(RequestId request, Result result, View view) {
         boolean maySpare = backupsSuffice && ticksNeeded == 0 && view.primary(n).equals(self);
-        if (!maySpare || (isLarge(result) && isChosen(request))) {
+        boolean isFirstOrLast = request.number() == 1 || result.outcome() == Result.Outcome.SESSION_EVICTED;
+        if (!maySpare || isFirstOrLast || (isLarge(result) && isChosen(request))) {
             send(request, new Reply(self, view, request, answer(request, result)));
         }
     }

@@ -12,9 +12,10 @@ public enum Suspicion {
     NO_NEW_VIEW(When.AT_ONCE, "its NEW-VIEW did not come"),
     SILENCE(When.AT_ONCE, "it has ordered nothing for %s ms"),
 
-    // The primary gives up its view. Only the primary itself finds the last two.
+    // The primary gives up its view. Only the primary itself finds the last three.
     RESIGNS(When.AT_ONCE, "it asks for another one itself"),
     LEFT_BEHIND(When.AT_ONCE, "the others have gone on without it"),
+    LACKS_VOTERS(When.AT_ONCE, "too many of its backups are disconnected or ask for another view"),
     LACKS_FIRST_STATE(When.AT_ONCE, "this replica has to get the state first with which the epoch begins"),
 
     // The view lacks this replica's votes.
