@@ -14,14 +14,23 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.Versions;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.FileStoreSettings;
+import dev.quorate.core.storage.disk.DirectoryDisk;
+import dev.quorate.core.storage.disk.Disk;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.Patience;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -119,6 +128,43 @@ class HealthTest {
             assertThat(health().state()).isEqualTo(ClusterHealth.State.DEGRADED);
         } finally {
             blocked.gate().complete(null);
+        }
+        awaitHealthy();
+    }
+
+    @Tag("long")
+    @Test
+    void aDiskThatHangsUnderAnEventLoopShowsInTheHealth(@TempDir Path folder) {
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<Void> recovers = new CompletableFuture<>();
+        Disk real = new DirectoryDisk(folder);
+        Disk disk = (Disk) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    if (Thread.currentThread().getName().contains("-io")) {
+                        hangs.complete(null);
+                        recovers.join();
+                    }
+                    try {
+                        return method.invoke(real, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        cluster = TestCluster.of(Gated::new).manualStart().open();
+        cluster.start(
+                3, new Gated(), options -> options.storage(FileStore.on(disk, FileStoreSettings.of(Durability.SYNC))));
+        for (int number = 0; number < 3; number++) {
+            cluster.start(number);
+        }
+        try {
+            while (!hangs.isDone()) {
+                cluster.client(0).invoke(new byte[1]).join();
+            }
+
+            await(3, ReplicaHealth.BLOCKED);
+            cluster.client(0).invoke(new byte[1]).join();
+        } finally {
+            recovers.complete(null);
         }
         awaitHealthy();
     }

@@ -72,7 +72,8 @@
  * <h2>How files are written</h2>
  *
  * <ul>
- *   <li><em>Append</em>: write the group and the zeros, sync, write the mark. The mark is synced after 64 groups, and with
+ *   <li><em>Append</em>: write the group and the zeros, sync, write the mark. A {@link dev.quorate.core.storage.DeferredLog} writes
+ *       several groups before one sync; until then, no entry and no mark reports them durable. The mark is synced after 64 syncs, and with
  *       every snapshot, deletion, new segment and clean shutdown.
  *   <li><em>New segment</em>, also at every start: fill {@code spare} to its full length, sync, rename, sync the directory.
  *   <li><em>Discard</em>: append and sync a floor, then delete or reuse the segments below it.

@@ -98,7 +98,10 @@ abstract class StreamParts extends TestParts {
     }
 
     static Effect.Persist kept(long upTo, Verified<?> message) {
-        return new Effect.Persist(seq(upTo), message.frame());
+        ReplicaMessage said = (ReplicaMessage) message.message();
+        boolean isVote = said instanceof MinPrepare || said instanceof MinCommit;
+        return new Effect.Persist(
+                seq(upTo), message.frame(), !isVote || said.replica().equals(SELF));
     }
 
     /** A batch that counts as so many bytes. */

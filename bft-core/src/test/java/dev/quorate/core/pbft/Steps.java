@@ -46,6 +46,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -101,6 +102,12 @@ final class Steps {
         return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits, true).at(Versions.newest()), false);
     }
 
+    /** A replica at the newest level, without fast reads. */
+    static Steps withOrderedReads(int id) {
+        return new Steps(
+                id, TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults()).at(Versions.newest()), false);
+    }
+
     static Steps primary() {
         return replica(0, Limits.defaults());
     }
@@ -146,11 +153,15 @@ final class Steps {
 
     /** The replica starts with that in its store, said by itself, and no state. */
     Steps recovers(ReplicaMessage... said) {
+        return recovers(Map.of(), said);
+    }
+
+    Steps recovers(Map<String, Bytes> cells, ReplicaMessage... said) {
         List<Verified<? extends Message>> records = new ArrayList<>();
         for (ReplicaMessage message : said) {
             records.add(cluster.replicaSealer(message.replica().value()).seal(message));
         }
-        return on(new Event.Recovered(new TreeMap<>(), records, false, false));
+        return on(new Event.Recovered(new TreeMap<>(), records, false, false, cells));
     }
 
     /** The replica starts without its store. */
@@ -383,6 +394,10 @@ final class Steps {
     /** All effects that are left of the step. */
     Step step() {
         return new Step(effects());
+    }
+
+    boolean isSurplus(Prepare vote) {
+        return replica.isSurplus(vote);
     }
 
     ProtocolStatus status() {

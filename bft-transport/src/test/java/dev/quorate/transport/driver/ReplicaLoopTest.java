@@ -9,6 +9,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.driver.ReplicaDriver;
 import dev.quorate.core.runtime.Platform;
@@ -79,6 +80,7 @@ class ReplicaLoopTest {
     @TempDir
     private Path folder;
 
+    private Versions versions = Versions.FIRST;
     private ReplicaLifecycle lifecycle;
     private ReplicaDriver driver;
     private ReplicaLoop loop;
@@ -106,6 +108,50 @@ class ReplicaLoopTest {
         bringEvent();
         eventually().until(() -> steps.size() >= 3);
         assertThat(steps).containsExactly(onCaller(EVENT), onReplicaThread(PERSIST), onReplicaThread(STOP_TIMER));
+    }
+
+    @Test
+    void theCallerSyncsUnderALightLoadOnly() {
+        versions = Versions.newest();
+        start(true, () -> List.of(PERSIST, STOP_TIMER));
+        bringEvent();
+        assertThat(steps).containsExactly(onCaller(EVENT), onCaller(PERSIST), onCaller(STOP_TIMER));
+
+        loop.onLoad(true, 0);
+        loop.onLoad(false, 1);
+        bringEvent();
+        eventually().until(() -> steps.contains(onReplicaThread(STOP_TIMER)));
+
+        loop.onLoad(false, Duration.ofSeconds(3).toNanos());
+        assertThat(loop.isLight()).isTrue();
+    }
+
+    @Test
+    void aNewSegmentIsLeftToTheReplicaThread() {
+        versions = Versions.newest();
+        start(
+                true,
+                () -> List.of(new Effect.Persist(new SequenceNumber(1), Bytes.wrap(new byte[16 << 20])), STOP_TIMER));
+
+        bringEvent();
+
+        eventually().until(() -> steps.contains(onReplicaThread(STOP_TIMER)));
+    }
+
+    @Test
+    void resultsGoToTheEventLoopUnlessHandlingThemMayBlock() {
+        start(false, List::of);
+        bringEvent();
+
+        queueEvent();
+        loop.wake();
+        planned.remove().run();
+        assertThat(steps).containsExactly(onCaller(EVENT), onCaller(EVENT));
+
+        loop.enter(true);
+        bringEvent();
+        eventually().until(() -> steps.contains(onReplicaThread(EVENT)));
+        assertThat(planned).isEmpty();
     }
 
     @Test
@@ -239,7 +285,7 @@ class ReplicaLoopTest {
         };
         Optional<StoreProvider> store = storeMayBlock ? Optional.of(FileStore.in(folder)) : Optional.empty();
         ReplicaSetup setup = new ReplicaSetup(
-                keys.config(),
+                keys.config().withVersions(versions),
                 keys.replica(0),
                 new Counter(),
                 ReplicaObserver.NONE,

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.DeferredLog;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.Recovered;
@@ -155,7 +156,15 @@ public abstract class ReplicaStoreContract {
         store().append(first);
         store().append(List.of());
         assertThat(afterKill().records()).isEqualTo(first);
-        store().append(records(6, 200));
+        Optional<DeferredLog> deferred = store().deferredLog();
+        if (deferred.isPresent()) {
+            deferred.get().write(records(6, 50));
+            store().append(records(51, 100));
+            deferred.get().write(records(101, 200));
+            deferred.get().sync();
+        } else {
+            store().append(records(6, 200));
+        }
         List<LogEntry> all = new ArrayList<>(first);
         all.addAll(records(6, 200));
         assertThat(afterKill().records()).isEqualTo(all);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.DeferredLog;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.FileStoreSettings;
@@ -33,6 +34,7 @@ final class History {
 
     private boolean mayBeLost;
     private boolean mustBeLost;
+    private int appends;
     /** Whether something was reported done since the last opening in good order. */
     private boolean dirty;
 
@@ -91,7 +93,16 @@ final class History {
 
     void append(List<LogEntry> group) throws StoreException {
         possible = model.whileAppending(group);
-        store.append(group);
+        // Every other time in groups that are not synced, of which a later one may survive an earlier one.
+        if (++appends % 2 == 0) {
+            DeferredLog log = store.deferredLog().orElseThrow();
+            for (LogEntry entry : group) {
+                log.write(List.of(entry));
+            }
+            log.sync();
+        } else {
+            store.append(group);
+        }
         done(model.append(group));
     }
 
