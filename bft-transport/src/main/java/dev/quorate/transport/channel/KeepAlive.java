@@ -49,7 +49,7 @@ final class KeepAlive extends ChannelDuplexHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         long step = Math.max(1, periodNanos / STEPS);
-        long offStep = Math.floorMod(System.nanoTime() + step / 2, step) - step / 2;
+        long offStep = Math.floorMod(System.nanoTime(), step);
         next = ctx.executor().schedule(() -> endPeriod(ctx), periodNanos - offStep, TimeUnit.NANOSECONDS);
     }
 

@@ -19,6 +19,8 @@ import dev.quorate.simulator.disk.PowerFailure;
 import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.testing.FirstCasesInGate;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -181,6 +183,26 @@ class CrashEverywhereTest {
             history.open("after the second crash");
         }
         assertThat(cuts).as("tails that were cut off").isBetween(50, 299);
+    }
+
+    /** The disk may keep a later group and lose an earlier one. The groups span several segments. */
+    @Test
+    void ofUnsyncedGroupsAFirstPartSurvives() throws Exception {
+        Set<Integer> survivors = new TreeSet<>();
+        for (int seed = 0; seed < 300; seed++) {
+            SimulatedDisk disk = new SimulatedDisk(seed);
+            History history = new History(disk, SimulatedPlace.small(Durability.SYNC));
+            history.open("at first");
+            history.appendDeferred(records(1, 1));
+            for (int crash = 1; crash <= 2; crash++) {
+                disk.crashAfter(seed % 30);
+                List<LogEntry> entries = records(100 * crash, 100 * crash + 30);
+                assertThatThrownBy(() -> history.appendDeferred(entries)).isInstanceOf(PowerFailure.class);
+                history.endLife(true);
+                survivors.add(history.open("after crash " + crash).records().size());
+            }
+        }
+        assertThat(survivors).contains(1).hasSizeGreaterThan(5);
     }
 
     private static ReplicaStore open(SimulatedDisk disk, Durability durability) throws StoreException {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.Condition;
-import dev.quorate.core.storage.DeferredLog;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.FileStoreSettings;
@@ -34,7 +33,6 @@ final class History {
 
     private boolean mayBeLost;
     private boolean mustBeLost;
-    private int appends;
     /** Whether something was reported done since the last opening in good order. */
     private boolean dirty;
 
@@ -93,17 +91,19 @@ final class History {
 
     void append(List<LogEntry> group) throws StoreException {
         possible = model.whileAppending(group);
-        // Every other time in groups that are not synced, of which a later one may survive an earlier one.
-        if (++appends % 2 == 0) {
-            DeferredLog log = store.deferredLog().orElseThrow();
-            for (LogEntry entry : group) {
-                log.write(List.of(entry));
-            }
-            log.sync();
-        } else {
-            store.append(group);
-        }
+        store.append(group);
         done(model.append(group));
+    }
+
+    /** Writes each entry as a group of its own, and syncs at the end. */
+    void appendDeferred(List<LogEntry> entries) throws StoreException {
+        possible = model.whileAppending(entries);
+        DeferredLog log = store.deferredLog().orElseThrow();
+        for (LogEntry entry : entries) {
+            log.write(List.of(entry));
+        }
+        log.sync();
+        done(model.append(entries));
     }
 
     void keep(Snapshot snapshot) throws StoreException {
