@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.DeferredLog;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.FileStoreSettings;
