@@ -186,6 +186,11 @@ final class Replay {
             SequenceNumber at = execution.executed().next();
             execute(at, onlyRequests(tail.batch(at).orElseThrow()), false);
         }
+        if (!execution.hasEnded()) {
+            noteUnrecordedAfter(execution.executed());
+        }
+        // Replicas discard RESULTS at a stable checkpoint, whose state was compared instead.
+        unrecorded.headSet(stable, true).clear();
         while (!execution.hasEnded() && !isAtRest()) {
             execute(execution.executed().next(), Batches.nullBatch(), false);
         }
@@ -202,6 +207,16 @@ final class Replay {
                 after,
                 new ChangedResults(changed, sources),
                 NumberRanges.NONE.with(unrecorded.stream().mapToLong(SequenceNumber::value)));
+    }
+
+    /** The batches after {@code last} are given up. */
+    private void noteUnrecordedAfter(SequenceNumber last) {
+        for (SequenceNumber at = last.next(); tail.batch(at).isPresent(); at = at.next()) {
+            if (!recorded.containsKey(at)
+                    && tail.batch(at).get().requests().stream().anyMatch(Request::isForService)) {
+                unrecorded.add(at);
+            }
+        }
     }
 
     /** A batch may have been given up for its time. */
@@ -294,8 +309,7 @@ final class Replay {
         Set<Digest> unmet = new TreeSet<>(Objects.requireNonNullElse(recorded.remove(at), Set.of()));
         boolean isWhole = digests.size() == 1 || unmet.contains(digests.get(digests.size() - 1));
         digests.forEach(unmet::remove);
-        // Replicas discard RESULTS at a stable checkpoint, whose state is compared instead.
-        if (unmet.isEmpty() && !isWhole && at.isAfter(tail.certificates().lastKey())) {
+        if (unmet.isEmpty() && !isWhole) {
             unrecorded.add(at);
         }
         if (!unmet.isEmpty()) {

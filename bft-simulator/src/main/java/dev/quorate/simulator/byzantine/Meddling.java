@@ -141,7 +141,7 @@ final class Meddling {
         }
     }
 
-    /** Speaks in the name of others, with its own key; and poses as the primary. */
+    /** Speaks in the name of others, with its own key; poses as the primary; and spoils the signatures of its PREPAREs. */
     static final class Forge implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
@@ -153,6 +153,12 @@ final class Meddling {
             }
             ReplicaId other =
                     new ReplicaId(adversary.random().below(adversary.config().n()));
+            if (other.equals(adversary.self()) && message.get() instanceof Prepare) {
+                // A replica may verify this only when it is about to count it, and must still count the true vote.
+                byte[] frame = original.frame().toArray();
+                frame[frame.length - 1] ^= 1; // The signature comes last.
+                return List.of(Outgoing.raw(original.to(), Bytes.wrap(frame)), original);
+            }
             Message forged = Mutations.rename(message.get(), other);
             return List.of(
                     original, original.saying(adversary.sealerAs(other.value()).seal(forged)));

@@ -116,10 +116,12 @@ public final class Parties {
         ClusterFolder folder = station.folder(config);
         Decision decision = station.run(progress -> {
             try (Recovery recovery = Recovery.of(folder, exchange.files(), code.deployed(), progress, station)) {
-                return recovery.propose(terms);
+                Decision proposed = recovery.propose(terms);
+                revision = new Revision(
+                        files.checkpoint(), station.replayed(), terms, proposed.changes(), recovery.unrecorded());
+                return proposed;
             }
         });
-        revision = new Revision(files.checkpoint(), station.replayed(), terms, decision.changes());
         world.note("decision", "operator", "decides " + terms + ", with changes at [" + decision.changes() + "]");
         reachIf(leavesOutBadCall && incident.isBadCallKeyed(), Situation.KEYED_CALL_REFUSED);
         reachIf(givesUp && !decision.changes().isEmpty(), Situation.RESULTS_GIVEN_UP);
@@ -175,7 +177,8 @@ public final class Parties {
         ClusterFolder folder = new ClusterFolder(station.newPath("restored"));
         List<Integer> numbers = IntStream.range(0, config.n()).boxed().toList();
         Seeding.Founder<Restored> founder = (old, reached, changes, unrecorded, first) -> {
-            revision = new Revision(files.checkpoint(), station.replayed(), Decision.Terms.NONE, changes.positions());
+            revision = new Revision(
+                    files.checkpoint(), station.replayed(), Decision.Terms.NONE, changes.positions(), unrecorded);
             return new Restored(
                     world.members().config().toBuilder()
                             .clusterId(id)

@@ -38,7 +38,8 @@ import java.util.stream.Stream;
 
 /**
  * Has the usual checkers judge a run whose history is revised. The checkers of the history then start over: they see the revised batches,
- * and all that clients were told, except for the results that were listed as changed. So any other change is a violation.
+ * and all that clients were told, except for the results that were listed as changed, or named as unrecorded after a crash
+ * before their sync. So any other change is a violation.
  */
 public final class RevisedHistory implements Checker {
     private final FlawedCode code;
@@ -56,6 +57,8 @@ public final class RevisedHistory implements Checker {
 
     /** The replicas that have carried out the decision, and have not left its epoch. */
     private final Set<ReplicaId> vouching = new TreeSet<>();
+
+    private final UnsyncedResults unsynced = new UnsyncedResults();
 
     private List<Checker> ofHistory;
     private ReplayChecker replay;
@@ -107,6 +110,7 @@ public final class RevisedHistory implements Checker {
     }
 
     private void record(Observation observation) {
+        unsynced.observe(observation);
         if (observation instanceof Observation.Executed batch) {
             batches.putIfAbsent(batch.sequenceNumber(), batch);
         } else if (isRequest(observation)
@@ -181,7 +185,9 @@ public final class RevisedHistory implements Checker {
         isRemedied = true;
         decision = decided;
         for (Observation.Executed batch : batches.values()) {
-            if (revision.changes().contains(batch.sequenceNumber().value())) {
+            SequenceNumber at = batch.sequenceNumber();
+            if (revision.changes().contains(at.value())
+                    || (revision.unrecorded().contains(at.value()) && unsynced.mayBeLost(at))) {
                 for (int i = 0; i < batch.results().size(); i++) {
                     withdrawn.put(batch.requests().get(i), batch.results().get(i));
                 }

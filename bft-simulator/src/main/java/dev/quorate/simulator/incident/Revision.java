@@ -13,10 +13,16 @@ import java.util.List;
  * @param checkpoint the history stays as it was up to here
  * @param batches what was executed after that, without results
  * @param changes the positions that were listed as changed
+ * @param unrecorded the positions that were named as having no recorded results
  */
 public record Revision(
-        SequenceNumber checkpoint, List<Observation.Executed> batches, Decision.Terms terms, NumberRanges changes) {
-    static final Revision NONE = new Revision(SequenceNumber.ZERO, List.of(), Decision.Terms.NONE, NumberRanges.NONE);
+        SequenceNumber checkpoint,
+        List<Observation.Executed> batches,
+        Decision.Terms terms,
+        NumberRanges changes,
+        NumberRanges unrecorded) {
+    static final Revision NONE =
+            new Revision(SequenceNumber.ZERO, List.of(), Decision.Terms.NONE, NumberRanges.NONE, NumberRanges.NONE);
 
     boolean refuses(ClientId client, SequenceNumber at) {
         boolean isReplayed =

@@ -77,7 +77,7 @@ public final class ReplicaWatch {
         this.config = config;
         this.driver = driver;
         this.steps = new Steps(machine, driver);
-        this.syncs = new SyncWatch(machine, config, driver);
+        this.syncs = new SyncWatch(machine, config, driver, steps);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class ReplicaWatch {
      */
     public void applied(Effect effect) {
         if (effect instanceof Effect.Persist record) {
-            kept(record.record());
+            kept(record.record(), record.binds());
             return;
         }
         syncs.look();
@@ -181,7 +181,8 @@ public final class ReplicaWatch {
         }
     }
 
-    private void kept(Bytes record) {
+    private void kept(Bytes record, boolean binds) {
+        boolean isDurable = syncs.onWritten();
         Optional<Digest> draft = config.usig().isPresent() ? Drafts.digestOf(record) : Optional.empty();
         List<Verified<? extends Message>> messages = new ArrayList<>();
         if (draft.isPresent()) {
@@ -189,8 +190,8 @@ public final class ReplicaWatch {
         } else {
             validOwn(record).ifPresent(messages::add);
         }
-        driver.show(new Observation.Kept(driver.now(), machine, messages, syncs.onWritten()));
-        steps.stored(messages.isEmpty() ? Optional.empty() : Optional.of(messages.get(0)));
+        driver.show(new Observation.Kept(driver.now(), machine, messages, isDurable));
+        steps.stored(messages.isEmpty() ? Optional.empty() : Optional.of(messages.get(0)), binds && !isDurable);
     }
 
     /** Shows what binds this replica. Messages of earlier epochs, where it may have had another id, were shown then. */

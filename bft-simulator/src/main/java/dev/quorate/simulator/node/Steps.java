@@ -22,6 +22,8 @@ final class Steps {
         private final Object step;
         /** Records are written in groups, and so before their turn. */
         private boolean isWritten;
+        /** A crash may still cancel a record whose sync the driver waits for. */
+        private boolean awaitsSync;
         /** The message in a written record; empty for a draft. */
         private Optional<Verified<? extends Message>> record = Optional.empty();
 
@@ -61,7 +63,7 @@ final class Steps {
                 unwritten.add(waiting.getLast());
             }
         }
-        showWhatIsDue();
+        showWhatIsDue(false);
     }
 
     /** Whether an event only reports the same time as the last one that reported a time. */
@@ -82,11 +84,18 @@ final class Steps {
     }
 
     /** The next record is written. */
-    void stored(Optional<Verified<? extends Message>> record) {
+    void stored(Optional<Verified<? extends Message>> record, boolean awaitsSync) {
         Item item = unwritten.remove();
         item.isWritten = true;
         item.record = record;
-        showWhatIsDue();
+        item.awaitsSync = awaitsSync;
+        showWhatIsDue(false);
+    }
+
+    /** All written records are durable. */
+    void synced() {
+        waiting.forEach(item -> item.awaitsSync = false);
+        showWhatIsDue(false);
     }
 
     /** The next effect is carried out. It is not a record. */
@@ -95,16 +104,19 @@ final class Steps {
         if (halted || !isShown(effect)) {
             return;
         }
+        showWhatIsDue(true);
         if (waiting.isEmpty() || waiting.remove().step != effect) {
             throw new IllegalStateException("the driver applies an effect out of order: " + effect);
         }
         driver.show(new Observation.Applied(driver.now(), machine, effect));
-        showWhatIsDue();
+        showWhatIsDue(false);
     }
 
-    private void showWhatIsDue() {
+    /** @param goesOn whether the driver has stopped waiting, with or without a sync */
+    private void showWhatIsDue(boolean goesOn) {
         while (!halted
                 && !waiting.isEmpty()
+                && (goesOn || !waiting.element().awaitsSync)
                 && (waiting.element().step instanceof Event || waiting.element().isWritten)) {
             Item item = waiting.remove();
             if (item.step instanceof Event event) {

@@ -10,6 +10,7 @@ import dev.quorate.simulator.check.Observation;
 final class SyncWatch {
     private final ReplicaId machine;
     private final ReplicaWatch.Driver driver;
+    private final Steps steps;
     private final long statusIntervalNanos;
 
     private boolean hasUnsynced;
@@ -18,7 +19,8 @@ final class SyncWatch {
     /** Whether a round has begun a status interval after that. A pause or a slow disk may delay this round, but it has to sync. */
     private boolean wasDue;
 
-    SyncWatch(ReplicaId machine, ClusterConfig config, ReplicaWatch.Driver driver) {
+    SyncWatch(ReplicaId machine, ClusterConfig config, ReplicaWatch.Driver driver, Steps steps) {
+        this.steps = steps;
         this.machine = machine;
         this.driver = driver;
         this.statusIntervalNanos = config.limits().period(Limit.STATUS_INTERVAL).toNanos();
@@ -40,6 +42,7 @@ final class SyncWatch {
         if (hasUnsynced && driver.isDurable()) {
             hasUnsynced = false;
             driver.show(new Observation.Synced(driver.now(), machine));
+            steps.synced();
         }
     }
 

@@ -70,8 +70,13 @@ public final class ClientScripts {
             Scenario scenario, Protocol protocol, List<Reply> replies, Verified<Request> request) {
         RequestId id = request.message().id();
         scenario.runFor(TWO_INTERVALS);
+        boolean isNew = !scenario.executed(0).contains(id);
         replies.clear();
         scenario.client(OTHER).send(request, all(protocol));
+        if (isNew && protocol == Protocol.PBFT) { // The primary may spare its first reply.
+            scenario.runFor(TWO_INTERVALS);
+            scenario.client(OTHER).send(request, scenario.status(0).primary().value());
+        }
         scenario.runUntil(() -> Replied.to(replies, id.session(), id.number()).size() == replicas(protocol), SOON);
         return Replied.to(replies, id.session(), id.number());
     }
@@ -198,8 +203,8 @@ public final class ClientScripts {
                     results.put(reply.replica().value(), reply.answer().whole().orElseThrow());
                 }
             }
-            assertThat(results).hasSize(replicas(protocol));
-            assertThat(results.values()).containsOnly(results.get(0));
+            assertThat(results).containsKeys(Replied.unasked(protocol));
+            assertThat(results.values()).containsOnly(results.get(1));
         }
     }
 

@@ -52,8 +52,14 @@ public final class DiskScripts {
             execute(scenario, 1);
         }
         finish(scenario, protocol);
+        awaitSync(scenario, VICTIM);
         scenario.replica(VICTIM).crash(Ending.KILLED);
         return scenario;
+    }
+
+    /** Damage to an unsynced group looks like a loss of power, and does no more harm. */
+    private static void awaitSync(Scenario scenario, int replica) {
+        scenario.runUntil(() -> scenario.replica(replica).disk().isSynced("log-"), LATER);
     }
 
     private static String newestLog(SimulatedDisk disk) {
@@ -140,6 +146,7 @@ public final class DiskScripts {
     public static void d1DamagedEverywhere(Protocol protocol, Place place, CoreFactory cores) {
         Scenario scenario = withVictimDown(protocol, cores);
         for (int i = 0; i < replicas(protocol); i++) {
+            awaitSync(scenario, i);
             scenario.replica(i).crash(Ending.KILLED);
             damageLog(scenario.replica(i), place);
         }

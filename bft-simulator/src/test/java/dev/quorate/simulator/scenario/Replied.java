@@ -1,11 +1,13 @@
 package dev.quorate.simulator.scenario;
 
+import dev.quorate.core.Protocol;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** What replicas answer to clients. */
 final class Replied {
@@ -21,6 +23,13 @@ final class Replied {
             return false;
         }));
         return replies;
+    }
+
+    /** The replicas that answer a request in view 0 without being asked again. The primary of PBFT need not. */
+    static Integer[] unasked(Protocol protocol) {
+        return IntStream.range(protocol == Protocol.PBFT ? 1 : 0, Scripts.replicas(1, protocol))
+                .boxed()
+                .toArray(Integer[]::new);
     }
 
     /** What each replica said last of a request, by the replica's number. */

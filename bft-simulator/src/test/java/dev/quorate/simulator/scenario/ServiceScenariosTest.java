@@ -116,9 +116,9 @@ final class ServiceScenariosTest {
                         "3")
                 .endsWith("9");
         for (long number : client.results().keySet()) {
-            assertThat(Replied.to(replies, number)).hasSize(replicas(protocol));
+            assertThat(Replied.to(replies, number)).containsKeys(Replied.unasked(protocol));
             assertThat(Replied.to(replies, number).values())
-                    .containsOnly(Replied.to(replies, number).get(0));
+                    .containsOnly(Replied.to(replies, number).get(1));
         }
         // Errors are kept with the state like any other result, and all replicas vouch for the same one.
         scenario.runUntil(() -> scenario.status(0).stable().value() >= 20, LATER);

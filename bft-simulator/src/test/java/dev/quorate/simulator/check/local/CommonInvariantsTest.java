@@ -220,12 +220,18 @@ final class CommonInvariantsTest {
     }
 
     @Test
+    void aKillMayNotCostResults() {
+        replica.stores(replica.seal(new Results(replica(1), at(1), ROOT)));
+        replica.breaks(RESTARTS, "without Results", () -> replica.restarts(0, 0));
+    }
+
+    @Test
     void aRestartedReplicaReadsNothingOlderThanItsReplies() {
-        replica.gets(new Event.Executed(at(1), List.of(result)))
-                .stores(replica.seal(new Results(replica(1), at(1), ROOT)));
+        Verified<Results> record = replica.seal(new Results(replica(1), at(1), ROOT));
+        replica.gets(new Event.Executed(at(1), List.of(result))).stores(record);
         replies();
         answersRead();
-        replica.restarts(0, 0);
+        replica.restarts(0, 0, record);
         replica.breaks(FRESH_READS, "acknowledged", this::answersRead);
     }
 
