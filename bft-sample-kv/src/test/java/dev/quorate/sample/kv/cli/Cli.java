@@ -89,12 +89,18 @@ final class Cli {
         return start(Map.of(), args);
     }
 
-    private static Process start(Map<String, String> environment, String... args) throws IOException {
+    /** The command that runs the {@code kv} on a class path. The caller adds the arguments. */
+    static List<String> java(String classPath) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ReplicaProcess.QUICK_START);
         command.add("-Xlog:disable"); // Java's own warnings would be among what the tests read.
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(List.of("-cp", classPath, Main.class.getName()));
+        return command;
+    }
+
+    private static Process start(Map<String, String> environment, String... args) throws IOException {
+        List<String> command = java(System.getProperty("java.class.path"));
         command.addAll(patient(args));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);

@@ -366,6 +366,11 @@ class EarlierReleasesTest {
             }
         }
         KvFolder folder = new KvFolder(directory);
+        moveToFreePorts(folder);
+        return folder;
+    }
+
+    static void moveToFreePorts(KvFolder folder) throws IOException {
         ClusterConfig config = ClusterConfig.load(folder.files().configFile());
         List<Integer> ports = Ports.next(config.n());
         String yaml = Files.readString(folder.files().configFile());
@@ -374,6 +379,5 @@ class EarlierReleasesTest {
             yaml = yaml.replace("\"127.0.0.1:" + port + "\"", "\"127.0.0.1:" + ports.get(id) + "\"");
         }
         Files.writeString(folder.files().configFile(), yaml);
-        return folder;
     }
 }

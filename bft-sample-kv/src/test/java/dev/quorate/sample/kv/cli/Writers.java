@@ -7,6 +7,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,10 +52,15 @@ final class Writers implements AutoCloseable {
 
     /** The same with other keys than earlier writers had. */
     static Writers start(LocalCluster cluster, int clients, String prefix) throws IOException {
+        return start(cluster.folder(), cluster.config(), clients, prefix);
+    }
+
+    /** Writers for a cluster whose replicas the test starts by itself. */
+    static Writers start(KvFolder folder, ClusterConfig cluster, int clients, String prefix) throws IOException {
         Writers writers = new Writers(clients, prefix);
-        ClusterConfig config = Connections.withTimeout(cluster.config(), Patience.LIMIT);
+        ClusterConfig config = Connections.withTimeout(cluster, Patience.LIMIT);
         for (int id = 0; id < clients; id++) {
-            KvClient client = cluster.folder().connect(config, id);
+            KvClient client = folder.connect(config, id);
             writers.clients.add(client);
             String name = prefix + "-" + id;
             writers.counts.add(writers.threads.submit(() -> writers.write(client, name)));

@@ -1,0 +1,164 @@
+package dev.quorate.sample.kv.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.testing.Patience;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Clients write while a cluster of the previous release gets this one. Build {@code dcca7163} in another checkout, and give the
+ * absolute path of its {@code bft-sample-kv/target/kv.jar} as {@code -Dkv.test.previous}.
+ */
+@Timeout(1200)
+@Tag("long")
+@EnabledIfSystemProperty(
+        named = "kv.test.previous",
+        matches = ".+",
+        disabledReason = "-Dkv.test.previous names no kv.jar of the previous release")
+class RollingUpgradeTest {
+    private static final String PREVIOUS = System.getProperty("kv.test.previous");
+    private static final String CURRENT = System.getProperty("java.class.path");
+    private static final int WRITERS = 2;
+    private static final int WRITES_BETWEEN = 50;
+
+    @TempDir
+    private Path directory;
+
+    private final Map<Integer, Process> replicas = new TreeMap<>();
+    private KvFolder folder;
+
+    @ParameterizedTest
+    @CsvSource({"pbft, 4", "minbft, 3"})
+    void nothingIsLostOnTheWayToTheNextLevel(String protocol, int n) throws Exception {
+        found(protocol, n);
+        startAll(n, id -> PREVIOUS);
+        try (Writers writers = Writers.start(folder, folder.config(), WRITERS, "writer")) {
+            writers.awaitMore(WRITES_BETWEEN);
+            for (int id = 0; id < n; id++) {
+                upgrade(id);
+                writers.awaitMore(WRITES_BETWEEN);
+            }
+
+            killAll();
+            startAll(n, id -> id < 2 ? PREVIOUS : CURRENT); // No quorum can do without both of these.
+            writers.awaitMore(WRITES_BETWEEN);
+            upgrade(0);
+            upgrade(1);
+            awaitReady();
+
+            operate("upgrade", "level", folder.path().toString(), "4");
+            writers.awaitMore(WRITES_BETWEEN);
+            awaitReady();
+            killAll();
+            start(0, PREVIOUS);
+            assertThat(replicas.get(0).waitFor())
+                    .as("the previous release would vote again")
+                    .isNotZero();
+            assertThat(log("replica-0")).content().contains("level 4");
+            startAll(n, id -> CURRENT);
+            writers.awaitMore(WRITES_BETWEEN);
+            awaitReady();
+
+            writers.stopAndCheck();
+            assertThat(folder.config().versions().level()).isEqualTo(4);
+            for (int id = 0; id < n; id++) {
+                assertThat(log("replica-" + id)).content().doesNotContainIgnoringCase("rejoin");
+            }
+            Experiment.say(
+                    "%s: %d writes acknowledged, none lost, none executed twice", protocol, writers.acknowledged());
+        }
+    }
+
+    private void found(String protocol, int n) throws Exception {
+        folder = new KvFolder(directory.resolve("cluster"));
+        Process init = launch(
+                PREVIOUS,
+                "init",
+                "init",
+                folder.path().toString(),
+                "--protocol=" + protocol,
+                "--replicas=" + n,
+                "--clients=" + (WRITERS + 1));
+        assertThat(init.waitFor()).as(Files.readString(log("init"))).isZero();
+        EarlierReleasesTest.moveToFreePorts(folder);
+        assertThat(folder.config().versions().level()).isEqualTo(3);
+    }
+
+    /** As docs/guides/upgrading.md says. */
+    private void upgrade(int id) throws Exception {
+        awaitMayStop(id);
+        replicas.get(id).toHandle().destroy();
+        assertThat(replicas.get(id).waitFor())
+                .as(Files.readString(log("replica-" + id)))
+                .isZero();
+        start(id, CURRENT);
+    }
+
+    private void awaitMayStop(int id) {
+        operate("may-stop", folder.path().toString(), String.valueOf(id), "--timeout=" + Patience.LIMIT.toSeconds());
+    }
+
+    /** A replica may stop only if all others are ready. */
+    private void awaitReady() {
+        awaitMayStop(0);
+        awaitMayStop(1);
+    }
+
+    private static void operate(String... words) {
+        Cli.Ended ended = Cli.run(Stream.concat(Stream.of(words), Stream.of("--client=" + WRITERS))
+                .toArray(String[]::new));
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+    }
+
+    private void startAll(int n, IntFunction<String> classPaths) throws IOException {
+        for (int id = 0; id < n; id++) {
+            start(id, classPaths.apply(id));
+        }
+    }
+
+    private void start(int id, String classPath) throws IOException {
+        replicas.put(
+                id,
+                launch(
+                        classPath,
+                        "replica-" + id,
+                        "replica",
+                        folder.path().toString(),
+                        String.valueOf(id),
+                        "--until-end-of-input"));
+    }
+
+    private Process launch(String classPath, String logName, String... args) throws IOException {
+        List<String> command = Cli.java(classPath);
+        command.addAll(List.of(args));
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(logName).toFile()))
+                .start();
+    }
+
+    private Path log(String name) {
+        return directory.resolve(name + ".log");
+    }
+
+    @AfterEach
+    void killAll() {
+        replicas.values().forEach(Process::destroyForcibly);
+        replicas.values().forEach(replica -> replica.onExit().join());
+    }
+}
