@@ -14,10 +14,10 @@ final class DriverRunsTest {
     @ParameterizedTest
     @CsvSource({
         "MINBFT, false, 45, DECLARATIONS_NAMED SPLIT_NAMED",
-        "PBFT, false, 102, MISMATCHED_PEER_IGNORED FALSE_CHECKSUMS",
+        "PBFT, false, 1698, MISMATCHED_PEER_IGNORED FALSE_CHECKSUMS",
         "MINBFT, false, 31, USIG_BUDGET_SPENT",
         "PBFT, false, 100, CALL_OVER_BUDGET WRAPPED_MAP_RESTORED",
-        "PBFT, true, 8, REMOVED_WHILE_AWAY"
+        "MINBFT, true, 12, REMOVED_WHILE_AWAY"
     })
     void aSeedHoldsAndReachesItsSituations(Protocol protocol, boolean changes, long seed, String situations) {
         Simulation simulation = Simulation.ofRegisters().protocol(protocol);

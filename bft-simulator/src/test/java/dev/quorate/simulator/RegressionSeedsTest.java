@@ -19,6 +19,8 @@ import dev.quorate.simulator.check.Observation.Completed;
 import dev.quorate.simulator.check.Observation.StatusSampled;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,17 +97,36 @@ final class RegressionSeedsTest {
     /** All replicas crash as the last client gets its result. They are level at once, but have yet to execute that request again. */
     @Test
     void aRunMayEndJustAfterAllHaveRestarted() {
-        run(
-                Simulation.ofRegisters()
-                        .reduced(Reduction.NONE
-                                .withFaults(Set.of(3, 5, 14, 16, 17))
-                                .withOperations(23)),
-                1909);
-
+        Simulation simulation = Simulation.ofRegisters()
+                .reduced(Reduction.NONE.withFaults(Set.of()).withOperations(3));
+        run(simulation, 1909);
         long lastResult = lastResultNanos();
-        long restarts =
-                all(Began.class).filter(began -> began.atNanos() >= lastResult).count();
-        requireSituation(restarts == 4);
+        observations.clear();
+
+        result = simulation
+                .watchedBy(world -> world.observe(one -> {
+                    keep(one);
+                    if (one instanceof Completed done && done.atNanos() == lastResult) {
+                        restartAll(world, done.client());
+                    }
+                }))
+                .run(1909)
+                .requireHolds();
+
+        requireSituation(lastResultNanos() == lastResult
+                && all(Began.class)
+                                .filter(began -> began.atNanos() >= lastResult)
+                                .count()
+                        == 4);
+    }
+
+    private static void restartAll(World world, ClientId seenBy) {
+        for (Peer machine : new Places(world.members().config()).all()) {
+            SimReplica replica = (SimReplica)
+                    world.network().reach(new Peer.OfClient(seenBy), machine).orElseThrow();
+            replica.crash();
+            replica.restart(true);
+        }
     }
 
     /** The liar stays a member, but the number of its machine is no id any more. Mild runs have no such liars. */
@@ -221,7 +242,7 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void overdueStartsKeepNoIdleClusterTalking() {
-        run(Simulation.ofRegisters().protocol(MINBFT).manyChanges(), 59);
+        run(Simulation.ofRegisters().protocol(MINBFT).manyChanges(), 50);
 
         requireSituation("backup sends a STARTS because CHECKPOINTs are overdue");
         requireSituation("idle cluster");

@@ -107,6 +107,7 @@ public enum Situation {
     BACKUP_ABSTAINS("backup in doubt commits a batch without a PREPARE of its own", PBFT),
     BACKUP_IN_DOUBT_MISSED("backup in doubt asks for another view", PBFT),
     PRIMARY_IN_DOUBT("primary in doubt resigns", PBFT),
+    PRIMARY_LACKS_VOTERS("primary resigns because too few backups may prepare", PBFT),
     DOUBT_OUTLASTS_STOP("replica is still in doubt after an orderly stop", PBFT),
     SURPLUS_VOTE_DROPPED("replica drops a surplus PREPARE unverified", PBFT),
     DEFERRED_VOTE_FORGED("replica finds a PREPARE forged when it is about to count it", PBFT),

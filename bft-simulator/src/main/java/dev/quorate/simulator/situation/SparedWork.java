@@ -89,6 +89,9 @@ final class SparedWork {
                         replica.machineOf(suspected.primary()).equals(machine)
                                 ? Situation.PRIMARY_IN_DOUBT
                                 : Situation.BACKUP_IN_DOUBT_MISSED);
+            } else if (report.notice() instanceof Notice.PrimarySuspected suspected) {
+                replica.reaches(
+                        Situation.PRIMARY_LACKS_VOTERS, suspected.reason().contains("too many of its backups"));
             }
         }
     }

@@ -6,6 +6,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.client.ClientProtocol;
+import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
@@ -185,7 +186,9 @@ public final class BrokenCores {
             @Override
             public List<Effect> handle(Event event) {
                 List<Effect> effects = new ArrayList<>(right.handle(event));
-                if (event instanceof Event.Received) {
+                if (effects.stream()
+                        .anyMatch(effect -> effect instanceof Effect.Broadcast sent
+                                && sent.message().message() instanceof Commit)) {
                     effects.sort(Comparator.comparing(effect -> !(effect instanceof Effect.Execute)));
                 }
                 return effects;

@@ -63,7 +63,8 @@ final class RevisedHistoryTest {
                         SequenceNumber.ZERO,
                         isRefused ? List.of(batch(List.of())) : List.of(),
                         terms,
-                        NumberRanges.parse(listed)),
+                        NumberRanges.parse(listed),
+                        NumberRanges.parse("1")), // Being unrecorded is no excuse: no RESULTS were left unsynced.
                 Optional.empty());
 
         assertThat(found.map(Violation::invariant)).isEqualTo(Optional.ofNullable(violated));

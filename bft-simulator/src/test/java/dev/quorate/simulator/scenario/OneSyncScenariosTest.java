@@ -144,7 +144,7 @@ final class OneSyncScenariosTest {
     }
 
     @Test
-    void c10AStopWhileABackupIsInDoubtCostsOneView() {
+    void c10AStopWhileABackupIsInDoubtCostsNoTimeout() {
         start(Scenario.pbft(4));
         powerCycle(2);
         scenario.runFor(Duration.ofSeconds(10));
@@ -158,7 +158,7 @@ final class OneSyncScenariosTest {
                         scenario.replica(peer).disconnected(scenario.replica(3).peer()));
         scenario.runFor(TIMEOUT);
 
-        write(TIMEOUT.multipliedBy(2));
+        write(TIMEOUT.dividedBy(2));
         assertThat(scenario.status(0).view()).isEqualTo(new View(1));
     }
 

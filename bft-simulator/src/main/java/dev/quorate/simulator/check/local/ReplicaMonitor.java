@@ -97,7 +97,11 @@ final class ReplicaMonitor {
 
     void applied(Effect effect) {
         if (effect instanceof Effect.EndEpoch end) {
-            make(end.handover(), List.of(Statement.of(end.handover()))); // The driver sends it to whoever is behind.
+            // The driver sends it to whoever is behind. A replica that is a quorum shows its last CHECKPOINT only
+            // there.
+            make(
+                    end.handover(),
+                    run.quorums.q() == 1 ? Statement.allIn(end.handover()) : List.of(Statement.of(end.handover())));
         }
         if (effect instanceof Effect.Broadcast broadcast) {
             sends(broadcast.message(), true);
