@@ -12,7 +12,7 @@
 
   <artifactId>bft-benchmark</artifactId>
   <name>${project.artifactId}</name>
-  <description>JMH benchmarks; not published</description>
+  <description>JMH benchmarks, and the comparison with etcd; not published</description>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -45,6 +45,23 @@
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
+    </dependency>
+    <!-- etcd's client. Its Netty is shaded, so the two systems' clients share neither a version nor compiled code. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <version>1.76.0</version>
+      <!-- Only for DNS, and annotations. Their versions would not converge. -->
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.code.gson</groupId>
+          <artifactId>gson</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.jspecify</groupId>
+          <artifactId>jspecify</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

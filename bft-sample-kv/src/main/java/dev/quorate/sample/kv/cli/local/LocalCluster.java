@@ -155,7 +155,12 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts a replica from a folder of its own. */
     public void start(ReplicaId id, KvFolder own) throws IOException {
-        ReplicaProcess replica = ReplicaProcess.start(plan.javaOptions, own, id, plan.durability, log(id));
+        start(id, own, List.of());
+    }
+
+    /** Starts a replica through a command such as a tracer. The {@code wrapper} has to leave its process id to Java. */
+    public void start(ReplicaId id, KvFolder own, List<String> wrapper) throws IOException {
+        ReplicaProcess replica = ReplicaProcess.start(wrapper, plan.javaOptions, own, id, plan.durability, log(id));
         synchronized (replicas) {
             replicas.put(id, replica);
         }

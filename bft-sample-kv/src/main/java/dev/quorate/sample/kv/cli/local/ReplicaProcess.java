@@ -86,9 +86,14 @@ public final class ReplicaProcess {
 
     /** Starts {@code kv replica} with the Java and the class path of this process; its output goes to {@code log}. */
     static ReplicaProcess start(
-            List<String> javaOptions, KvFolder folder, ReplicaId id, Durability durability, Path log)
+            List<String> wrapper,
+            List<String> javaOptions,
+            KvFolder folder,
+            ReplicaId id,
+            Durability durability,
+            Path log)
             throws IOException {
-        List<String> command = new ArrayList<>();
+        List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(javaOptions);
         command.addAll(NATIVE);

@@ -1,0 +1,174 @@
+package dev.quorate.benchmark.etcd;
+
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Seconds;
+import dev.quorate.sample.kv.cli.local.FreePorts;
+import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Three members of etcd with its defaults. All clients share one event loop, and talk to the leader, which spares a hop. */
+final class EtcdCluster implements Contender, AutoCloseable {
+    private static final int SIZE = 3;
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
+    private static final long POLL_MILLIS = 100;
+
+    private final boolean hasTls;
+    private final Path folder;
+    private final EventLoopGroup loop = new NioEventLoopGroup(1);
+    private final List<Process> processes = new ArrayList<>();
+    private final List<Member> members = new ArrayList<>();
+    private final List<EtcdClient> clients = new ArrayList<>();
+    /** Those for clients, then those for peers. */
+    private List<Integer> ports = List.of();
+
+    /** @param hasTls whether both clients and peers use TLS */
+    EtcdCluster(boolean hasTls) throws IOException {
+        this.hasTls = hasTls;
+        this.folder = Files.createTempDirectory("compare-etcd-");
+        Runtime.getRuntime().addShutdownHook(new Thread(this::remove, "end-etcd"));
+    }
+
+    void start(SyncTracer tracer) throws IOException, InterruptedException {
+        ports = FreePorts.find(2 * SIZE);
+        for (int member = 0; member < SIZE; member++) {
+            launch(member, tracer);
+        }
+        awaitReady();
+    }
+
+    /** Fails after {@link #remove}, because the log's folder is gone. */
+    private synchronized void launch(int member, SyncTracer tracer) throws IOException {
+        Path trace = folder.resolve("syncs-" + member);
+        List<String> command = new ArrayList<>(tracer.prefix(trace));
+        command.addAll(List.of(
+                "etcd",
+                "--name=" + member,
+                "--data-dir=" + data(member),
+                "--listen-client-urls=" + url(member),
+                "--advertise-client-urls=" + url(member),
+                "--listen-peer-urls=" + url(SIZE + member),
+                "--initial-advertise-peer-urls=" + url(SIZE + member),
+                IntStream.range(0, SIZE)
+                        .mapToObj(peer -> peer + "=" + url(SIZE + peer))
+                        .collect(Collectors.joining(",", "--initial-cluster=", "")),
+                "--auto-tls=" + hasTls,
+                "--peer-auto-tls=" + hasTls));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log(member).toFile());
+        // These variables could point to the files or the members of a real cluster.
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.startsWith("ETCD_") && !name.equals("ETCD_UNSUPPORTED_ARCH"));
+        Process process = builder.start();
+        processes.add(process);
+        members.add(new Member(process.pid(), trace));
+    }
+
+    private String url(int portIndex) {
+        return (hasTls ? "https://" : "http://") + KvFolder.HOST + ":" + ports.get(portIndex);
+    }
+
+    private Path data(int member) {
+        return folder.resolve("member-" + member);
+    }
+
+    private Path log(int member) {
+        return folder.resolve("member-" + member + ".log");
+    }
+
+    @Override
+    public String name() {
+        return hasTls ? "etcd, TLS" : "etcd";
+    }
+
+    @Override
+    public List<Member> members() {
+        return members;
+    }
+
+    @Override
+    public void awaitReady() throws IOException, InterruptedException {
+        requireAlive();
+        if (!clients.isEmpty() && clients.get(0).reachesLeader()) {
+            return;
+        }
+        long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
+        for (int member = 0; !connectIfLeader(member); member = (member + 1) % SIZE) {
+            requireAlive();
+            if (System.nanoTime() - deadline > 0) {
+                throw CliException.failure(
+                        "found no leader of " + name() + " within " + Seconds.show(ELECTION_TIMEOUT) + ": "
+                                + (clients.isEmpty()
+                                        ? lastLogLine(member)
+                                        : clients.get(0).whyNoLeader()));
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private boolean connectIfLeader(int member) throws IOException, InterruptedException {
+        clients.forEach(EtcdClient::close);
+        clients.clear();
+        Path keys = data(member).resolve("fixtures/client");
+        if (hasTls && !Files.exists(keys.resolve("key.pem"))) { // etcd writes the key after the certificate.
+            return false;
+        }
+        Optional<Path> certificate = hasTls ? Optional.of(keys.resolve("cert.pem")) : Optional.empty();
+        while (clients.size() < CONNECTIONS) {
+            EtcdClient client =
+                    new EtcdClient(new InetSocketAddress(KvFolder.HOST, ports.get(member)), certificate, loop);
+            clients.add(client);
+            if (!client.reachesLeader()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void requireAlive() throws IOException {
+        for (int member = 0; member < SIZE; member++) {
+            if (!processes.get(member).isAlive()) {
+                throw CliException.failure("a member of etcd has ended with exit code "
+                        + processes.get(member).exitValue() + ": " + lastLogLine(member));
+            }
+        }
+    }
+
+    private String lastLogLine(int member) throws IOException {
+        List<String> lines = Files.readAllLines(log(member));
+        return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
+    }
+
+    @Override
+    public CompletableFuture<Void> put(int connection, byte[] key, byte[] value) {
+        return clients.get(connection).put(key, value);
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(EtcdClient::close);
+        remove();
+        var unused = loop.shutdownGracefully();
+    }
+
+    private synchronized void remove() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        if (Files.exists(folder)) {
+            LocalCluster.delete(folder);
+        }
+    }
+}

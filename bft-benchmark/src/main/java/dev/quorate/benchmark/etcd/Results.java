@@ -1,0 +1,91 @@
+package dev.quorate.benchmark.etcd;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/** The turns of all rounds. A machine's speed drifts, so ratios are taken within each round. */
+final class Results {
+    private final List<String> names;
+    private final Map<Load, Map<String, List<Turn>>> turns = new LinkedHashMap<>();
+
+    /** @param names the first contender is compared with each of the others */
+    Results(List<String> names) {
+        this.names = names;
+    }
+
+    void add(Load load, String name, Turn turn) {
+        turns.computeIfAbsent(load, first -> new HashMap<>())
+                .computeIfAbsent(name, first -> new ArrayList<>())
+                .add(turn);
+    }
+
+    void print(PrintWriter out, boolean withSyncs) {
+        out.println("load  median      writes/s   p50 ms   CPU us"
+                + (withSyncs ? "   syncs for a write at each member" : ""));
+        turns.forEach((load, byName) -> names.forEach(name -> {
+            List<Turn> own = byName.get(name);
+            out.printf(
+                    Locale.ROOT,
+                    "%-5s %-10s %9.0f %8.2f %8.0f%s%n",
+                    load,
+                    name,
+                    median(own, Turn::writesPerSecond),
+                    median(own, Turn::p50Millis),
+                    median(own, Turn::cpuMicros),
+                    withSyncs ? syncs(own) : "");
+        }));
+        String row = "%-5s %-11s %-19s %-19s %s%n";
+        out.println();
+        out.printf(row, "load", "ratio to", "writes/s", "p50", "CPU");
+        turns.forEach((load, byName) -> names.stream().skip(1).forEach(rival -> {
+            List<Turn> ours = byName.get(names.get(0));
+            List<Turn> theirs = byName.get(rival);
+            out.printf(
+                    row,
+                    load,
+                    rival,
+                    ratio(ours, theirs, Turn::writesPerSecond),
+                    ratio(ours, theirs, Turn::p50Millis),
+                    ratio(ours, theirs, Turn::cpuMicros));
+        }));
+        out.println();
+        out.println(
+                "A load is connections x writes under way on each. A ratio is the median (lowest-highest) of the rounds.");
+        out.println("CPU is the time for a write at the busiest member, without Java's compilers.");
+    }
+
+    private static String syncs(List<Turn> turns) {
+        return IntStream.range(0, turns.get(0).syncs().size())
+                .mapToObj(member -> String.format(
+                        Locale.ROOT, "%8.3f", median(turns, turn -> turn.syncs().get(member))))
+                .collect(Collectors.joining());
+    }
+
+    private static String ratio(List<Turn> ours, List<Turn> theirs, ToDoubleFunction<Turn> figure) {
+        double[] ratios = IntStream.range(0, ours.size())
+                .mapToDouble(round -> figure.applyAsDouble(ours.get(round)) / figure.applyAsDouble(theirs.get(round)))
+                .sorted()
+                .toArray();
+        return String.format(
+                Locale.ROOT, "%.2f (%.2f-%.2f)", median(Arrays.stream(ratios)), ratios[0], ratios[ratios.length - 1]);
+    }
+
+    private static double median(List<Turn> turns, ToDoubleFunction<Turn> figure) {
+        return median(turns.stream().mapToDouble(figure));
+    }
+
+    private static double median(DoubleStream values) {
+        double[] sorted = values.sorted().toArray();
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+}

@@ -1,0 +1,11 @@
+package dev.quorate.benchmark.etcd;
+
+import java.util.List;
+
+/**
+ * The figures of one contender under one load, in one round.
+ *
+ * @param cpuMicros for a write, at the busiest member
+ * @param syncs for a write, at each member
+ */
+record Turn(double writesPerSecond, double p50Millis, double cpuMicros, List<Double> syncs) {}

@@ -1,0 +1,100 @@
+package dev.quorate.benchmark.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+class CompareCommandTest {
+    @TempDir
+    private Path stores;
+
+    private static void assumeInstalled(String program) {
+        assumeTrue(
+                Stream.of(System.getenv("PATH").split(":", -1))
+                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
+                "there is no " + program + " on the PATH");
+    }
+
+    private ProcessBuilder command(String... options) {
+        List<String> words = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djava.io.tmpdir=" + stores,
+                "-cp",
+                System.getProperty("java.class.path"),
+                CompareCommand.class.getName(),
+                "--warmup=0",
+                "--rounds=1",
+                "--seconds=0.5"));
+        words.addAll(List.of(options));
+        return new ProcessBuilder(words).redirectErrorStream(true);
+    }
+
+    private String run(ProcessBuilder command, int exitCode) throws IOException, InterruptedException {
+        Process process = command.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+        assertThat(stores).isEmptyDirectory();
+        return output;
+    }
+
+    @Test
+    void eachLoadIsComparedWithBothKindsOfEtcd() throws Exception {
+        assumeInstalled("etcd");
+        assertThat(run(command(), 0).lines())
+                .filteredOn(line -> line.matches("\\d+x\\d+ +etcd(, TLS)?( +[0-9.]+ \\([0-9.-]+\\)){3}"))
+                .hasSize(6);
+    }
+
+    @Test
+    void theSyncsOfAllClustersAreDelayedAndCounted() throws Exception {
+        assumeInstalled("etcd");
+        assumeInstalled("strace");
+        assertThat(run(command("--protocol=minbft", "--sync-delay=20"), 0).lines())
+                .filteredOn(line -> line.startsWith("1x1 ") && !line.contains("("))
+                .hasSize(3)
+                .allSatisfy(line -> {
+                    List<Double> figures = Stream.of(line.split(" {2,}", -1))
+                            .skip(2)
+                            .map(Double::valueOf)
+                            .toList();
+                    assertThat(figures.get(1)).as("p50").isGreaterThan(20);
+                    assertThat(figures.subList(3, 6)).as("syncs").anyMatch(syncs -> syncs > 0.5);
+                });
+    }
+
+    @Test
+    void anInterruptLeavesNeitherProcessesNorFiles() throws Exception {
+        assumeInstalled("etcd");
+        Process process = command().start();
+        assertThat(process.inputReader().lines().anyMatch(line -> line.contains("filling")))
+                .isTrue();
+        List<ProcessHandle> members = process.children().toList();
+
+        process.destroy();
+        process.waitFor();
+
+        assertThat(members).hasSize(10).noneMatch(ProcessHandle::isAlive);
+        assertThat(stores).isEmptyDirectory();
+    }
+
+    @Test
+    void aMissingEtcdIsNamed() throws Exception {
+        ProcessBuilder command = command();
+        command.environment().put("PATH", stores.toString());
+        assertThat(run(command, 2)).contains("there is no etcd on the PATH");
+    }
+}
