@@ -77,12 +77,26 @@ abstract sealed class Cursor implements Iterator<StateMap.Entry> {
 
     @Override
     public final StateMap.Entry next() {
+        Place leaf = nextLeaf();
+        int entry = advance(leaf);
+        return new StateMap.Entry(leaf.node.key(entry).compact(), leaf.node.value(entry, source));
+    }
+
+    /** Reads the nodes that {@link #next} would read, but copies nothing. Returns the key, which shares its leaf's memory. */
+    final Bytes skip() {
+        Place leaf = nextLeaf();
+        int entry = advance(leaf);
+        if (leaf.node.isChild(entry)) {
+            leaf.node.child(entry).follow(source);
+        }
+        return leaf.node.key(entry);
+    }
+
+    private Place nextLeaf() {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        Place leaf = path.peek();
-        int entry = advance(leaf);
-        return new StateMap.Entry(leaf.node.key(entry).compact(), leaf.node.value(entry, source));
+        return path.peek();
     }
 
     private int advance(Place place) {

@@ -1,9 +1,7 @@
 package dev.quorate.core.map;
 
 import dev.quorate.core.KeyRange;
-import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
-import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -24,10 +22,10 @@ final class Scrubber {
      */
     void step(MapRoot root, NodeSource source) {
         long before = bytes.get();
-        Iterator<StateMap.Entry> entries =
-                Tree.of(root, id -> count(source.load(id))).range(next, Optional.empty());
+        NodeSource counted = id -> count(source.load(id));
+        Cursor entries = Cursor.ascending(counted.load(root.node()), next, Optional.empty(), counted);
         while (entries.hasNext()) {
-            Bytes key = entries.next().key();
+            Bytes key = entries.skip();
             if (bytes.get() - before >= STEP_BYTES) {
                 next = KeyRange.key(key).to().orElseThrow();
                 return;
