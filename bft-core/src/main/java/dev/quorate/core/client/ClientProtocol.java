@@ -336,7 +336,7 @@ public final class ClientProtocol {
     }
 
     private boolean isFull() {
-        return waiting.size() >= mayWait() || waiting.shedsNew();
+        return waiting.size() >= mayWait() || waiting.shedsNew(times.now());
     }
 
     /** The queue also holds the invocations that would be under way if the session were open and nothing held them back. */

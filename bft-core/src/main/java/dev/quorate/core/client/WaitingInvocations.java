@@ -88,12 +88,21 @@ final class WaitingInvocations {
         return isOverloaded
                 && !byInvocation.firstEntry().getValue().wasSent()
                 && waited > shortWait
-                && now - byInvocation.lastEntry().getValue().since() <= shortWait;
+                && newestWaited(now) <= shortWait;
     }
 
-    /** Whether a new invocation has to be refused, because it would wait for too long. */
-    boolean shedsNew() {
-        return isOverloaded && size() >= Math.max(minCapacity, startedInLastPeriod);
+    /**
+     * Whether a new invocation has to be refused, because it would wait for too long. A recent one always gets to wait, because old
+     * ones are shed only in its favour.
+     */
+    boolean shedsNew(long now) {
+        return isOverloaded
+                && size() >= Math.max(minCapacity, startedInLastPeriod)
+                && newestWaited(now) <= shortWait / 2;
+    }
+
+    private long newestWaited(long now) {
+        return now - byInvocation.lastEntry().getValue().since();
     }
 
     /** Removes the {@linkplain #first first} invocation, which becomes a request. */

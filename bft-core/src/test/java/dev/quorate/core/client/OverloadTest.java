@@ -401,4 +401,16 @@ class OverloadTest {
         }
         assertThat(waiting).as("four round trips in 100 ms").isEqualTo(4 * 64);
     }
+
+    @Test
+    void refusingNewInvocationsDoesNotKeepOldOnesFromBeingShed() {
+        queueAfter(5_001, 100);
+        client.invokesAll(7, LARGE, LARGE, LARGE).whatever();
+        refusedInARoundTrip();
+        fillQueue();
+        client.waits(101).whatever();
+
+        assertThat(fillQueue()).isEqualTo(1);
+        assertThat(refusedInARoundTrip()).hasSize(2 * 64);
+    }
 }
