@@ -64,6 +64,8 @@ public enum MessageType {
         UI
     }
 
+    private static final MessageType[] ALL = values();
+
     private final int code;
     private final Sender sender;
     private final Proof proof;
@@ -105,6 +107,6 @@ public enum MessageType {
     }
 
     public static Optional<MessageType> ofCode(int code) {
-        return code >= 1 && code <= values().length ? Optional.of(values()[code - 1]) : Optional.empty();
+        return code >= 1 && code <= ALL.length ? Optional.of(ALL[code - 1]) : Optional.empty();
     }
 }

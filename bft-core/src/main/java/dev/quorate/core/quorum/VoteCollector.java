@@ -1,6 +1,7 @@
 package dev.quorate.core.quorum;
 
 import dev.quorate.core.ReplicaId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,10 +52,13 @@ public class VoteCollector<V, T> {
 
     /** The votes for {@code value}, in the order of the voters' ids. */
     public List<T> votes(V value) {
-        return votes.values().stream()
-                .filter(entry -> entry.value.equals(value))
-                .map(Entry::vote)
-                .toList();
+        List<T> matching = new ArrayList<>();
+        for (Entry<V, T> entry : votes.values()) {
+            if (entry.value.equals(value)) {
+                matching.add(entry.vote);
+            }
+        }
+        return matching;
     }
 
     /** The vote of {@code voter}, or null if it has not voted. */

@@ -102,6 +102,7 @@ public record ChannelSetup(
     }
 
     private void prepare(Channel channel, SslHandler tls, Optional<Peer> dialled, HandshakeOutcome outcome) {
+        channel.config().setAllocator(SmallBuffers.INSTANCE);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);

@@ -110,7 +110,8 @@ final class Outbox {
         if (frame == null && splitting == null) {
             return null;
         }
-        ByteBuf chunk = channel.alloc().heapBuffer(Integer.BYTES + (frame == null ? pieceLength() : frame.length()));
+        int first = Integer.BYTES + (frame == null ? pieceLength() : frame.length());
+        ByteBuf chunk = channel.alloc().heapBuffer(Math.max(first, (int) Math.min(CHUNK_BYTES, bytes.get())));
         while (frame != null) {
             chunk.writeInt(FrameHeader.whole(frame.length()));
             chunk.writeBytes(frame.unsafeBuffer());
