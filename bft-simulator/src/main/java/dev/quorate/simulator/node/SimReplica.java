@@ -14,8 +14,6 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.FileStoreSettings;
-import dev.quorate.core.storage.Finding;
-import dev.quorate.core.storage.StoreCheck;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.Peer;
@@ -31,7 +29,6 @@ import dev.quorate.usig.UsigDurability;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +44,6 @@ public final class SimReplica implements SimNetwork.Node {
     /** Small, so that a run needs several. */
     private static final int SEGMENT_BYTES = 64 << 10;
 
-    private static final int MAX_DAMAGED_BYTES = 8;
     /** What waits for a paused replica at most: its peers' queues are bounded, and drop what is too much. */
     private static final int MAX_BACKLOG = 20_000;
     /** So many things that waited for a paused replica are worth counting. */
@@ -383,47 +379,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Damages what it has stored, while it is down; false if there is nothing. From now on it may have forgotten. */
     public boolean corrupt() {
         damaged();
-        List<String> files = disk.names().stream()
-                .filter(name -> disk.read(name).length > 0 && !name.equals("spare"))
-                .toList();
-        if (files.isEmpty()) {
-            return false;
-        }
-        String file = damage.pick(files);
-        int length = disk.read(file).length;
-        int first = damage.below(length);
-        List<Integer> flips = new ArrayList<>();
-        for (int at = first; at < Math.min(length, first + damage.between(1, MAX_DAMAGED_BYTES)); at++) {
-            flips.add(damage.between(1, 255));
-        }
-        Optional<Finding> before = cut();
-        flip(file, first, flips);
-        if (cut().filter(now -> !before.equals(Optional.of(now))).isPresent()) {
-            flip(file, first, flips); // It is as it was.
-        } else {
-            world.coverage().count("disk: damaged bytes in " + file.replaceAll("-.*", ""));
-        }
-        return true;
-    }
-
-    private void flip(String file, int first, List<Integer> flips) {
-        for (int i = 0; i < flips.size(); i++) {
-            disk.flip(file, first + i, flips.get(i));
-        }
-    }
-
-    /**
-     * What its store takes for the half-written end of its log. That the newest group is damaged, and the mark that it was
-     * written is lost in the same loss of power, it does not notice, and says so: see its documentation.
-     */
-    private Optional<Finding> cut() {
-        try {
-            return StoreCheck.check(disk).findings().stream()
-                    .filter(finding -> finding.category() == Finding.Category.CUT)
-                    .findFirst();
-        } catch (StoreException e) {
-            throw new IllegalStateException("a disk that is not in use cannot be read", e);
-        }
+        return new DiskRot(disk, damage, world.coverage()).strike();
     }
 
     /** Lets its next write go to a wrong place. From now on it may have forgotten. */

@@ -366,11 +366,11 @@ class EarlierReleasesTest {
             }
         }
         KvFolder folder = new KvFolder(directory);
-        moveToFreePorts(folder);
+        moveToReservedPorts(folder);
         return folder;
     }
 
-    static void moveToFreePorts(KvFolder folder) throws IOException {
+    static void moveToReservedPorts(KvFolder folder) throws IOException {
         ClusterConfig config = ClusterConfig.load(folder.files().configFile());
         List<Integer> ports = Ports.next(config.n());
         String yaml = Files.readString(folder.files().configFile());

@@ -95,7 +95,7 @@ class RollingUpgradeTest {
                 "--replicas=" + n,
                 "--clients=" + (WRITERS + 1));
         assertThat(init.waitFor()).as(Files.readString(log("init"))).isZero();
-        EarlierReleasesTest.moveToFreePorts(folder);
+        EarlierReleasesTest.moveToReservedPorts(folder);
         assertThat(folder.config().versions().level()).isEqualTo(3);
     }
 
