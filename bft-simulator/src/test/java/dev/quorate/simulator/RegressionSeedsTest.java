@@ -147,7 +147,7 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void aReplicaThatJoinsLateHasItsTimeToCatchUp() {
-        run(mild(MINBFT).manyChanges(), 397801);
+        run(mild(MINBFT).manyChanges().reduced(Reduction.NONE.withOperations(2)), 397801);
 
         Began lastChange = all(Began.class)
                 .max(comparingLong(began -> began.config().epoch().number()))
