@@ -3,6 +3,8 @@ package dev.quorate.transport.channel;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.crypto.Bytes;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
@@ -17,6 +19,9 @@ import java.util.Optional;
  * no fault.
  */
 final class FrameDecoder extends ByteToMessageDecoder {
+    /** What the buffer of a connection may keep, beyond twice its content. */
+    private static final int SPARE_BYTES = 64 << 10;
+
     private final Reassembly reassembly = new Reassembly();
     private int maxFrameBytes;
     private boolean broken;
@@ -29,6 +34,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
     /** @param maxFrameBytes until {@link #allow} says otherwise: what a peer may send before it is known */
     FrameDecoder(int maxFrameBytes) {
         allow(maxFrameBytes, maxFrameBytes, Room.BOUNDLESS);
+        setCumulator(FrameDecoder::append);
     }
 
     /**
@@ -88,6 +94,34 @@ final class FrameDecoder extends ByteToMessageDecoder {
         } else if (length > 0) {
             out.add(Bytes.wrap(content));
         }
+    }
+
+    /** Netty would keep a large frame's buffer for as long as a peer leaves one more byte in it. */
+    private static ByteBuf append(ByteBufAllocator buffers, ByteBuf held, ByteBuf more) {
+        if (!held.isReadable() || (more.readableBytes() <= held.writableBytes() && !isOversized(held))) {
+            return MERGE_CUMULATOR.cumulate(buffers, held, more);
+        }
+        try {
+            ByteBuf fitting = buffers.buffer(2 * held.readableBytes() + more.readableBytes())
+                    .writeBytes(held)
+                    .writeBytes(more);
+            held.release();
+            return fitting;
+        } finally {
+            more.release();
+        }
+    }
+
+    private static boolean isOversized(ByteBuf held) {
+        return held.capacity() > 2L * held.readableBytes() + SPARE_BYTES;
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        if (isOversized(internalBuffer())) {
+            channelRead(ctx, Unpooled.EMPTY_BUFFER);
+        }
+        super.channelReadComplete(ctx);
     }
 
     private void skip(ByteBuf in) {

@@ -26,8 +26,13 @@ final class SmallBuffers extends AbstractByteBufAllocator {
     }
 
     @Override
+    public ByteBuf buffer(int bytes) {
+        return bytes <= SMALL_BYTES ? heapBuffer(bytes) : DEFAULT.buffer(bytes);
+    }
+
+    @Override
     public ByteBuf ioBuffer(int bytes) {
-        return heapBuffer(bytes);
+        return buffer(bytes);
     }
 
     /** Otherwise Netty would copy each record into a pooled buffer. Java's socket copies it into one that its thread keeps. */

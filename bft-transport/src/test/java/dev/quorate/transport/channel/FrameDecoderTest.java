@@ -6,6 +6,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.crypto.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -99,5 +100,20 @@ class FrameDecoderTest {
         assertThat(refusals).isEmpty();
         assertThat(received(insideFrame)).isEmpty();
         assertThat(received(insideLength)).isEmpty();
+    }
+
+    @Test
+    void aByteOfTheNextFrameDoesNotKeepTheBufferOfALargeOne() {
+        UnpooledByteBufAllocator buffers = new UnpooledByteBufAllocator(false);
+        EmbeddedChannel peer = new EmbeddedChannel(new FrameDecoder(1 << 20));
+        peer.config().setAllocator(buffers);
+
+        peer.writeInbound(buffers.buffer().writeInt(1 << 20).writeByte(0));
+        for (int record = 0; record < 64; record++) {
+            peer.writeInbound(buffers.buffer().writeZero(16 << 10));
+        }
+
+        assertThat(peer.<Bytes>readInbound().length()).isEqualTo(1 << 20);
+        assertThat(buffers.metric().usedHeapMemory()).isLessThan(1024);
     }
 }
