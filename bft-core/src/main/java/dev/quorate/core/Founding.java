@@ -30,7 +30,7 @@ import java.util.OptionalInt;
 public final class Founding {
     private final List<Card> cards;
     private OptionalInt threshold = OptionalInt.empty();
-    private Limits limits = Limits.defaults();
+    private Optional<Limits> limits = Optional.empty();
     private boolean fastReads;
     private Versions versions = Versions.newest();
     private Epoch epoch = Epoch.FIRST;
@@ -61,7 +61,7 @@ public final class Founding {
     }
 
     public Founding limits(Limits others) {
-        limits = others;
+        limits = Optional.of(others);
         return this;
     }
 
@@ -136,7 +136,9 @@ public final class Founding {
                 cards.get(0).signatureScheme(),
                 replicas,
                 clients,
-                (epoch.isFirst() ? limits.withFewerCheckpoints(replicas.size(), versions) : limits)
+                limits.orElseGet(() -> epoch.isFirst()
+                                ? Limits.defaults().withFewerCheckpoints(replicas.size(), versions)
+                                : Limits.defaults())
                         .forNewCluster(versions),
                 fastReads,
                 usigs,

@@ -1,6 +1,7 @@
 package dev.quorate.core.pbft;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.smr.view.Suspicion;
 import java.util.Optional;
 
@@ -12,8 +13,8 @@ import java.util.Optional;
 final class Abstention {
     private final PbftState state;
     private Optional<Doubt> doubt = Optional.empty();
-    /** The first position that lacked PREPAREs at the last tick. */
-    private Optional<SequenceNumber> unpreparedBefore = Optional.empty();
+    /** The first proposal that lacked PREPAREs at the last tick. */
+    private Optional<PrePrepare> unpreparedBefore = Optional.empty();
 
     Abstention(PbftState state) {
         this.state = state;
@@ -34,16 +35,18 @@ final class Abstention {
 
     /** A status interval has passed. */
     void onTick() {
-        Optional<SequenceNumber> unprepared = state.log.after(state.window.low()).stream()
+        Optional<PrePrepare> unprepared = state.log.after(state.window.low()).stream()
                 .filter(slot -> slot.proposal != null && !slot.prepared && slot.decided == null)
-                .map(slot -> slot.sequenceNumber)
+                .map(slot -> slot.proposal.message())
                 .findFirst();
         boolean isStuck = unprepared.isPresent() && unprepared.equals(unpreparedBefore);
         unpreparedBefore = unprepared;
         if (!state.synchronizer.isActive()) {
             return;
         }
-        if (state.isPrimary() ? !permitsProposals() : isStuck && !permitsPrepare(unprepared.get())) {
+        if (state.isPrimary()
+                ? !permitsProposals()
+                : isStuck && !permitsPrepare(unprepared.get().sequenceNumber())) {
             state.synchronizer.suspect(Suspicion.IN_DOUBT);
         } else if (state.isPrimary() && isStuck && state.synchronizer.needsThoseWhoAsk()) {
             state.synchronizer.suspect(Suspicion.LACKS_VOTERS);

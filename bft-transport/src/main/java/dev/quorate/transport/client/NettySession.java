@@ -51,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +80,8 @@ final class NettySession {
     private final Refusal refusal = Refusal.create();
     /** What the protocol said after its last event. */
     private volatile boolean isRefusing;
+    /** Cancelled calls that the protocol still holds. Their callers may use the room for their next calls. */
+    private final AtomicInteger withdrawals = new AtomicInteger();
 
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private Future<?> waking;
@@ -116,7 +119,7 @@ final class NettySession {
 
     /** Present while a new invocation would be refused for overload. On any thread. */
     Optional<Refusal> refusal() {
-        return isRefusing ? Optional.of(refusal) : Optional.empty();
+        return isRefusing && withdrawals.get() == 0 ? Optional.of(refusal) : Optional.empty();
     }
 
     /** Has the replicas change their configuration; {@code inForce} completes when they have. */
@@ -220,7 +223,7 @@ final class NettySession {
                 // Not whenComplete, whose own future would wrap each failure in a new exception.
                 CompletableFuture<Void> unused = result.handle((value, failure) -> {
                     if (result.isCancelled()) {
-                        isRefusing = false; // The caller may use the room for its next call.
+                        withdrawals.incrementAndGet();
                         loop.execute(() -> withdraw(ticket));
                     }
                     return null;
@@ -232,6 +235,7 @@ final class NettySession {
     private void withdraw(long ticket) {
         invocations.remove(ticket);
         handle(new ClientEvent.Cancel(ticket));
+        withdrawals.decrementAndGet();
     }
 
     void inspect(ReplicaId replica, CompletableFuture<ReplicaStatus> answer) {
