@@ -198,7 +198,7 @@ final class Tenures {
      * That excuses no more time than a batch may need.
      */
     private long excusedLatenessNanos() {
-        return Math.min(lateNanos, neededNanos());
+        return plan.faulty().isEmpty() ? 0 : Math.min(lateNanos, neededNanos());
     }
 
     /** Replicas count status intervals, and the first one may end at once. */

@@ -75,6 +75,8 @@ public final class SimReplica implements SimNetwork.Node {
     private boolean lived;
     /** Whether its disk was lost, or damaged beyond what a crash does; or the counter of its USIG was lost. */
     private boolean mayForget;
+    /** Whether that has happened since its last start. */
+    private boolean isNewlyDamaged;
     /** How it will end when that is decided already. */
     private Optional<Ending> nextEnding = Optional.empty();
 
@@ -149,7 +151,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** From its next start on it runs with the durability {@code memory}, and so forgets everything whenever it stops. */
     public void keepNothing() {
         durability = Durability.MEMORY;
-        mayForget = true;
+        mayForgetFromNow();
         if (world.usigs().of(id).durability() == UsigDurability.LOG) {
             world.usigs().set(id, UsigDurability.DURABLE); // There is no log that could hold its counter.
         }
@@ -264,10 +266,11 @@ public final class SimReplica implements SimNetwork.Node {
                 return;
             }
         }
-        if (lived && (mayForget || !disk.bootId().equals(lastBoot))) {
+        if (lived && (isNewlyDamaged || !disk.bootId().equals(lastBoot))) {
             show(new Observation.PowerLost(world.now(), id));
         }
         lastBoot = disk.bootId();
+        isNewlyDamaged = durability == Durability.MEMORY;
         process.start();
     }
 
@@ -287,7 +290,7 @@ public final class SimReplica implements SimNetwork.Node {
         inheritedRecords = first.records().size();
         if (first.hasLostStore() && world.usigs().of(id).durability() == UsigDurability.VOLATILE) {
             world.note(Situation.COUNTER_LOST, id, "has lost the counter of its USIG");
-            mayForget = true;
+            mayForgetFromNow();
         }
         if (watched && first.hasLostStore() && !mayForget) {
             world.violated(Invariant.MEMORY.violated(
@@ -370,9 +373,14 @@ public final class SimReplica implements SimNetwork.Node {
         nextEnding = Optional.of(ending);
     }
 
+    private void mayForgetFromNow() {
+        mayForget = true;
+        isNewlyDamaged = true;
+    }
+
     /** Somebody damaged its disk: it may have forgotten something from now on. */
     public void damaged() {
-        mayForget = true;
+        mayForgetFromNow();
         map.mayBeDamaged();
     }
 
@@ -437,7 +445,7 @@ public final class SimReplica implements SimNetwork.Node {
         }
         if (!withDisk) {
             disk.wipe();
-            mayForget = true;
+            mayForgetFromNow();
         }
         started = true;
         begin();
