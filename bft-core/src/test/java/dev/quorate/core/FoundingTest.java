@@ -124,7 +124,7 @@ class FoundingTest {
                 "evil:3",
                 "threshold: 2",
                 "threshold: 1",
-                "#  window: 256",
+                "  window: 384",
                 "  window: 512");
 
         for (Map.Entry<String, String> edit : edits.entrySet()) {

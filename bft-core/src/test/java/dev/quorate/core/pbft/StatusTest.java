@@ -99,6 +99,7 @@ class StatusTest {
         backup.on(prepare(3, 0, 1, batch)).whatever();
         backup.on(TICK).whatever();
         backup.on(status(2, 0, 1))
+                .sends(2, prePrepare(0, 1, batch))
                 .sends(2, prepare(1, 0, 1, batch))
                 .sends(2, prepare(3, 0, 1, batch))
                 .nothingElse();
@@ -304,9 +305,10 @@ class StatusTest {
     }
 
     @Test
-    void aProposalIsNotSentAgainToAPeerThatHasVotedForIt() {
+    void aProposalIsNotSentAgainToAPeerThatHasSentItsCommit() {
         Steps backup = backup(1);
-        backup.after(prePrepare(0, 1, batch()), prepare(3, 0, 1, batch())).afterTicks(1);
+        backup.after(prePrepare(0, 1, batch()), prepare(3, 0, 1, batch()), commit(3, 0, 1, batch()))
+                .afterTicks(1);
 
         assertThat(backup.on(status(3, 0, 0)).sent(PrePrepare.class)).isEmpty();
     }

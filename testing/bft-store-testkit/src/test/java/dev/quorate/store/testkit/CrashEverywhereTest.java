@@ -196,7 +196,7 @@ class CrashEverywhereTest {
             history.appendDeferred(records(1, 1));
             for (int crash = 1; crash <= 2; crash++) {
                 disk.crashAfter(seed % 30);
-                List<LogEntry> entries = records(100 * crash, 100 * crash + 30);
+                List<LogEntry> entries = records(100L * crash, 100L * crash + 30);
                 assertThatThrownBy(() -> history.appendDeferred(entries)).isInstanceOf(PowerFailure.class);
                 history.endLife(true);
                 survivors.add(history.open("after crash " + crash).records().size());
