@@ -8,6 +8,7 @@ import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.broken.BrokenStores;
 import dev.quorate.simulator.situation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +30,11 @@ final class OneSyncRunsTest {
     }
 
     private static void requireBroken(Simulation broken, String invariant, String words) {
-        assertThat(broken.run(LOSES_A_VOTE).violation()).hasValueSatisfying(found -> {
+        requireBroken(broken.run(LOSES_A_VOTE), invariant, words);
+    }
+
+    private static void requireBroken(SimulationResult result, String invariant, String words) {
+        assertThat(result.violation()).hasValueSatisfying(found -> {
             assertThat(found.explanation()).contains(words);
             assertThat(found.invariant()).isEqualTo(invariant);
         });
@@ -69,7 +74,6 @@ final class OneSyncRunsTest {
         "MINBFT, MIN_COMMIT",
         "PBFT, NEW_VIEW",
         "PBFT, VIEW_CHANGE",
-        "PBFT, STABLE",
         "PBFT, CHECKPOINT",
         "MINBFT, MIN_PREPARE",
         "MINBFT, MIN_NEW_VIEW",
@@ -79,6 +83,18 @@ final class OneSyncRunsTest {
     void nothingMayOvertakeTheSyncOfARecordThatBinds(Protocol protocol, MessageType type) {
         requireBroken(
                 simulation().protocol(protocol).cores(BrokenStores.notWaitingFor(type)),
+                "durable-first",
+                "before it has synced");
+    }
+
+    /** The discard that follows a STABLE syncs, too. So this needs a seed in which something comes between them. */
+    @Test
+    @Tag("long")
+    void nothingMayOvertakeTheSyncOfAStable() {
+        requireBroken(
+                simulation()
+                        .cores(BrokenStores.notWaitingFor(MessageType.STABLE))
+                        .run(64),
                 "durable-first",
                 "before it has synced");
     }

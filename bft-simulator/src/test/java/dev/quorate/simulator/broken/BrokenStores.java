@@ -9,6 +9,7 @@ import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.Recovered;
 import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.Snapshot;
+import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.Drafts;
@@ -52,14 +53,14 @@ public final class BrokenStores {
                 || effect instanceof Effect.Broadcast);
     }
 
-    /** The last record of the log is cut off at every start, though it was durable. */
+    /** The last record of the log is cut off at every start, though it was durable. The store syncs each record, so no doubt covers that. */
     public static CoreFactory cutting() {
         return store(files -> owner -> {
             OpenedStore opened = files.open(owner);
             Recovered whole = opened.recovered();
             List<LogEntry.Logged> records = whole.records();
             return new OpenedStore(
-                    opened.store(),
+                    new Plain(opened.store()),
                     new Recovered(
                             whole.condition(),
                             records.subList(0, Math.max(0, records.size() - 1)),
@@ -152,6 +153,11 @@ public final class BrokenStores {
         @Override
         public void startOver() throws StoreException {
             right.startOver();
+        }
+
+        @Override
+        public StateEngine openEngine() throws StoreException {
+            return right.openEngine();
         }
 
         @Override
