@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
-import java.util.stream.Stream;
 
 /**
  * Knows which spills are still needed. A tree on the heap uses the nodes of the spill before it. It also shares unwritten nodes with
@@ -29,6 +28,9 @@ final class Pins {
     /** Holds the tree that the service had when this was opened. */
     final class Pin implements AutoCloseable {
         private final long after = last;
+
+        /** False if a checkpoint had taken that spill's place. Under load some pin is always open, and would keep it for ever. */
+        private final boolean usesSpillBefore = isLastInUse;
 
         /** The spill that has replaced the next one; 0 if there is none. */
         private long replacement;
@@ -94,8 +96,11 @@ final class Pins {
         Set<Long> numbers = new TreeSet<>(isLastInUse ? List.of(last) : List.of());
         for (Pin pin : open) {
             numbers.add(pin.replacement);
-            Stream.concat(Stream.of(pin.after), pin.lent.values().stream())
-                    .forEach(before -> numbers.addAll(List.of(before, before + 1)));
+            if (pin.usesSpillBefore) {
+                numbers.add(pin.after);
+            }
+            numbers.add(pin.after + 1);
+            pin.lent.values().forEach(before -> numbers.addAll(List.of(before, before + 1)));
         }
         spills.keySet().retainAll(numbers);
         return List.copyOf(spills.values());

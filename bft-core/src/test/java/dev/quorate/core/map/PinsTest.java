@@ -111,6 +111,22 @@ class PinsTest {
     }
 
     @Test
+    void aPinDoesNotHoldASpillThatACheckpointHasReplacedBefore() throws Exception {
+        open(32 << 10);
+        fill(1);
+        Pins pins = new Pins();
+        pins.onSpill(Optional.of(new Roots.Root(at, checkpoint().node())));
+        Pins.Pin earlier = pins.open();
+        pins.onCheckpoint(pins.open());
+        Pins.Pin later = pins.open();
+        assertThat(pins.needed()).hasSize(1);
+
+        earlier.close();
+        assertThat(pins.needed()).isEmpty();
+        later.close();
+    }
+
+    @Test
     void aCallWithoutABudgetSpillsAsItWrites() throws Exception {
         open(32 << 10);
 
