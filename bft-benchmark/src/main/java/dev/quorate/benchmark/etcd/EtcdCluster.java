@@ -8,6 +8,7 @@ import dev.quorate.sample.kv.cli.shared.KvFolder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,8 +130,8 @@ final class EtcdCluster implements Contender, AutoCloseable {
         }
         Optional<Path> certificate = hasTls ? Optional.of(keys.resolve("cert.pem")) : Optional.empty();
         while (clients.size() < CONNECTIONS) {
-            EtcdClient client =
-                    new EtcdClient(new InetSocketAddress(KvFolder.HOST, ports.get(member)), certificate, loop);
+            EtcdClient client = new EtcdClient(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(member)), certificate, loop);
             clients.add(client);
             if (!client.reachesLeader()) {
                 return false;
