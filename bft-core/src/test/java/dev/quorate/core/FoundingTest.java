@@ -224,4 +224,13 @@ class FoundingTest {
 
         assertThat(ClusterConfig.parse(sent.toYaml()).fingerprint()).isEqualTo(sent.fingerprint());
     }
+
+    @Test
+    void aSmallClusterGetsFewerCheckpointsUnlessItsLimitsWereChosen() throws IOException {
+        Limits usual = Founding.of(cards).config(temporary).limits();
+        Limits chosen =
+                Founding.of(cards).limits(Limits.defaults()).config(temporary).limits();
+        assertThat(usual.get(Limit.CHECKPOINT_INTERVAL)).isEqualTo(128);
+        assertThat(chosen.get(Limit.CHECKPOINT_INTERVAL)).isEqualTo(64);
+    }
 }

@@ -368,4 +368,27 @@ class ClientTest {
                         .thenApply(result -> Integer.MAX_VALUE)
                         .exceptionallyCompose(failure -> stackDepthAfterRepeating(client, times - 1));
     }
+
+    @Test
+    void aCancelledCallLeavesItsPlaceToTheNextOneAtOnce() throws IOException {
+        try (BftClient client = ClusterKeys.of(4, 1, Patience.limits().with(Limit.REQUESTS_PER_SESSION, 1))
+                .connect(0)) {
+            CompletableFuture<byte[]> last = null;
+            for (int i = 0; i < 65; i++) {
+                last = client.invoke(Counter.add(1));
+            }
+            for (int i = 0; i < 100; i++) {
+                awaitRefusalByEventLoop(client);
+                assertThat(last.cancel(false)).as("the call still waits").isTrue();
+                last = client.invoke(Counter.add(1));
+            }
+        }
+    }
+
+    /** One of 32 refusals is left to the event loop, which has then taken all earlier calls. */
+    private static void awaitRefusalByEventLoop(BftClient client) {
+        for (int i = 0; i < 32; i++) {
+            assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.OVERLOADED);
+        }
+    }
 }

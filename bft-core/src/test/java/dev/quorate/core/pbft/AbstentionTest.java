@@ -7,6 +7,7 @@ import static dev.quorate.core.pbft.Steps.prePrepare;
 import static dev.quorate.core.pbft.Steps.prepare;
 import static dev.quorate.core.pbft.Steps.seq;
 import static dev.quorate.core.pbft.Steps.status;
+import static dev.quorate.core.pbft.ViewMessages.viewChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
@@ -103,5 +104,14 @@ class AbstentionTest {
 
         assertThat(primary.on(status(1, 0, 0)).sent(PrePrepare.class)).hasSize(1);
         assertThat(primary.on(status(2, 0, 0)).sent(PrePrepare.class)).isEmpty();
+    }
+
+    @Test
+    void aPositionThatWasUnpreparedInTheLastViewDoesNotCountAgainstTheNextPrimary() {
+        backup.after(prePrepare(0, 1, batch)).afterTicks(1).after(viewChange(0, 1), viewChange(2, 1));
+        backup.on(request).whatever().after(new ReqViewChange(new ReplicaId(2), new View(2)));
+        backup.on(new Event.PeerDisconnected(new ReplicaId(3))).whatever();
+        assertThat(backup.on(TICK).sent(ViewChange.class)).isEmpty();
+        assertThat(backup.on(TICK).sent(ViewChange.class)).hasSize(1);
     }
 }
