@@ -140,11 +140,19 @@ class SlowUsigTest {
         assertThat(viewChanges).isEmpty();
     }
 
+    @Test
+    void aSlowPrimaryAmongFastReplicasIsReplacedOnce() {
+        open(0);
+        brake(0).addDelay(DELAY_MILLIS);
+        add(100);
+        assertThat(viewChanges).containsOnly(new View(1));
+    }
+
     /** The fast replicas measure only their own USIGs, so they have to learn from the timeouts. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void oneSlowReplicaAndOneFastGoOnWhenTheOtherDies(int slow) {
-        open(0);
+        open(slowCluster(0).limit(Limit.PRIMARY_TRIAL_SECONDS, 0)); // A trial would rightly replace a slow primary.
         brake(slow).addDelay(DELAY_MILLIS);
         add(40);
         assertThat(viewChanges).isEmpty();
@@ -181,14 +189,17 @@ class SlowUsigTest {
     }
 
     private void open(int delayMillis) {
+        open(slowCluster(delayMillis));
+    }
+
+    private void open(TestClusterBuilder plan) {
         ReplicaListener listener = new ReplicaListener() {
             @Override
             public void viewChangeStarted(View target) {
                 viewChanges.add(target);
             }
         };
-        cluster = slowCluster(delayMillis)
-                .eachReplica((builder, number) -> builder.listener(listener))
+        cluster = plan.eachReplica((builder, number) -> builder.listener(listener))
                 .open();
     }
 

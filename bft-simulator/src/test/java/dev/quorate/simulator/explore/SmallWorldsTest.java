@@ -76,6 +76,8 @@ final class SmallWorldsTest {
             // Undisturbed, both requests are committed by then, and MinBFT does not propose them again.
             case "two-view-changes" ->
                 List.of("RequestExecuted", isPbft ? "Commit\\[.*view=view 2" : "ViewEntered\\[view=view 2");
+            case "power-after-proposal", "power-after-votes" ->
+                List.of("replica [0-9] crashes", "RequestExecuted", "ViewEntered\\[view=view 1");
             case "checkpoint" -> List.of("CheckpointStable", "ViewEntered\\[view=view 1");
             case "map-transfer" -> List.of("StatePart.*nodes=.node", "StateTransferFinished");
             case "map-checkpoint" -> List.of("CheckpointStable");
