@@ -45,6 +45,8 @@ final class EtcdClient implements AutoCloseable {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address)
                 .channelType(NioSocketChannel.class)
                 .eventLoopGroup(loop)
+                // The certificate has the address, and not the name "localhost".
+                .overrideAuthority(address.getAddress().getHostAddress() + ":" + address.getPort())
                 .directExecutor()
                 .disableRetry();
         if (certificate.isPresent()) {
