@@ -55,20 +55,22 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
-    <bouncycastle.version>1.86</bouncycastle.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <netty.version>4.2.22.Final</netty.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Generated code refuses a protobuf-java that is older than its protoc, and frameworks choose older ones. -->
+    <protoc.version>4.31.1</protoc.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
-    <asm.version>9.10.1</asm.version>
+    <asm.version>9.11.1</asm.version>
     <picocli.version>4.7.7</picocli.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.3</jackson.version>
-    <jline.version>3.30.6</jline.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jline.version>3.30.17</jline.version>
     <jmh.version>1.37</jmh.version>
 
     <junit.version>5.14.4</junit.version>
@@ -613,7 +615,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protocVersion>${protoc.version}</protocVersion>
             <failOnMissingSources>false</failOnMissingSources>
           </configuration>
         </plugin>

@@ -15,7 +15,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <skipTests>false</skipTests>
     <quorate.version>0.1.0-SNAPSHOT</quorate.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
   </properties>
 
   <dependencyManagement>
@@ -208,7 +208,7 @@
           <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-bom</artifactId>
-            <version>4.2.18.Final</version>
+            <version>4.2.22.Final</version>
             <type>pom</type>
             <scope>import</scope>
           </dependency>
