@@ -286,7 +286,7 @@ public final class ServiceRunner {
                 LOG.error(
                         "The migration to service version {} has failed, and is undone. Correct it, and raise the version again",
                         next,
-                        e);
+                        LogText.of(e));
                 states.restoreFields(before.get(), version);
             }
         } catch (IOException e) {
@@ -391,7 +391,7 @@ public final class ServiceRunner {
         }
         long times = failures.merge(what + " " + e.getClass().getName(), 1L, Long::sum);
         if (Long.bitCount(times) == 1) {
-            LOG.warn("The service {} {}. This is exception number {} of its type", what, where, times, e);
+            LOG.warn("The service {} {}. This is exception number {} of its type", what, where, times, LogText.of(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.operator.cli;
 
+import dev.quorate.core.service.LogText;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -34,14 +35,14 @@ public final class Text {
     /** Escapes only what could steer a terminal. So a message may quote a hostile file, or a text that is escaped already. */
     static String printable(String message) {
         return message.codePoints()
-                .mapToObj(c -> isPlain(c) ? Character.toString(c) : escape(Character.toString(c)))
+                .mapToObj(c -> LogText.isPlain(c) ? Character.toString(c) : escape(Character.toString(c)))
                 .collect(Collectors.joining());
     }
 
     private static String escape(String text, java.nio.charset.Charset charset, int lastPlain) {
         StringBuilder line = new StringBuilder();
         text.codePoints().forEach(c -> {
-            if (c > lastPlain || c == '\\' || !isPlain(c)) {
+            if (c > lastPlain || c == '\\' || !LogText.isPlain(c)) {
                 for (byte b : Character.toString(c).getBytes(charset)) {
                     line.append(String.format("\\x%02x", b));
                 }
@@ -56,14 +57,5 @@ public final class Text {
     public static String quote(Path path) {
         String text = path.toString();
         return text.matches("[A-Za-z0-9_./:@%+=~-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
-    }
-
-    private static boolean isPlain(int c) {
-        int type = Character.getType(c);
-        return type != Character.CONTROL
-                && type != Character.FORMAT
-                && type != Character.LINE_SEPARATOR
-                && type != Character.PARAGRAPH_SEPARATOR
-                && type != Character.UNASSIGNED;
     }
 }
