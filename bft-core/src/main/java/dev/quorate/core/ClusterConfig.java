@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.runtime.Library;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.InvalidKeyException;
@@ -213,6 +214,7 @@ public record ClusterConfig(
             throw new IllegalArgumentException("more than " + MAX_CLIENTS + " clients");
         }
         limits.requireConsistent();
+        Library.BOUNCY_CASTLE.require(SignatureScheme.class.getClassLoader());
         SignatureScheme scheme = SignatureScheme.named(signatureScheme);
         if (scheme.signatureLength() > MAX_SIGNATURE_BYTES) {
             throw new IllegalArgumentException("signatures of " + signatureScheme + " have " + scheme.signatureLength()

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
+import dev.quorate.core.runtime.Library;
 import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.RuntimeProvider;
@@ -23,7 +24,7 @@ public final class NettyRuntime implements RuntimeProvider {
 
     /** Throws a {@link ConfigException} that says which version to choose if the Netty on the class path is too old. */
     public static void requireNetty() {
-        NettyVersion.require(NettyRuntime.class.getClassLoader());
+        Library.NETTY.require(NettyRuntime.class.getClassLoader());
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
-import dev.quorate.core.wire.ProtobufRuntime;
 import dev.quorate.crypto.Plugins;
 import java.io.IOException;
 import java.util.List;
@@ -28,10 +27,11 @@ public interface RuntimeProvider {
     /**
      * The one on the class path.
      *
-     * @throws ConfigException if there is none, or a library that the core needs is too old
+     * @throws ConfigException if there is none, or a library that the core needs is too old, or Java lacks a module
      */
     static RuntimeProvider find() {
-        ProtobufRuntime.require();
+        Library.requireModules("java.logging", "java.management", "jdk.management");
+        Library.PROTOBUF.require(RuntimeProvider.class.getClassLoader());
         return Plugins.of(RuntimeProvider.class)
                 .findFirst()
                 .orElseThrow(() -> new ConfigException("no runtime on the class path: add dev.quorate:bft-transport"));

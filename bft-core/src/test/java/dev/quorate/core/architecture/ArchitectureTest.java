@@ -218,6 +218,7 @@ class ArchitectureTest {
             Map.entry("Replica -> runtime.ReplicaObserver", "a recorder is told all that a replica does"),
             Map.entry("Replica -> runtime.ReplicaSetup", "what the runtime starts a replica with"),
             Map.entry("Replica -> runtime.RuntimeProvider", "the runtime is found on the class path"),
+            Map.entry("ClusterConfig -> runtime.Library", "its keys are the first that Bouncy Castle has to check"),
             Map.entry("BftClient -> runtime.RuntimeProvider", "the same, for a client"));
 
     @ArchTest

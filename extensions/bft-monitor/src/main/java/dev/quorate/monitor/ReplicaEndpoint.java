@@ -4,8 +4,10 @@ import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaListener;
+import dev.quorate.core.runtime.Library;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.monitor.Pages.Answer;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -36,14 +38,17 @@ import java.util.Map;
  */
 public final class ReplicaEndpoint implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final ReplicaMeters meters = new ReplicaMeters(registry);
+    /** With a plain assignment, Java would load the registry's class before {@link #start} has checked that it exists. */
+    private final MeterRegistry meterRegistry = MeterRegistry.class.cast(registry);
+
+    private final ReplicaMeters meters = new ReplicaMeters(meterRegistry);
     private final Pages pages;
     /** Null until there is one. */
     private volatile Replica replica;
 
     private ReplicaEndpoint(InetSocketAddress address) throws IOException {
-        new JvmMemoryMetrics().bindTo(registry);
-        new ProcessorMetrics().bindTo(registry);
+        new JvmMemoryMetrics().bindTo(meterRegistry);
+        new ProcessorMetrics().bindTo(meterRegistry);
         pages = new Pages(
                 address,
                 Map.of(
@@ -63,6 +68,8 @@ public final class ReplicaEndpoint implements AutoCloseable {
      * @throws IOException if it cannot listen there
      */
     public static ReplicaEndpoint start(InetSocketAddress address) throws IOException {
+        Library.requireModules("java.management", "jdk.management");
+        Library.MICROMETER.require(ReplicaEndpoint.class.getClassLoader());
         return new ReplicaEndpoint(address);
     }
 

@@ -1,0 +1,155 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.ConfigException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A library whose version the application chooses, or its framework. One that is too old would fail much later, on some thread, with
+ * a {@link LinkageError}. So each start checks the libraries that it needs, and names the version to set. Thread-safe.
+ *
+ * <p>The check looks for code, because a shaded jar has lost the versions in its libraries' manifests.
+ */
+public enum Library {
+    /** Generated code refuses an older library when it is initialised. */
+    PROTOBUF(
+            "com.google.protobuf:protobuf-java",
+            "4.31.1",
+            "4.37.1",
+            "protobuf-java.version",
+            "dev.quorate.core.wire.proto.Wire$Envelope"),
+    /** Before 1.78, a crafted signature could keep the verifier busy for ever (CVE-2024-30172). */
+    BOUNCY_CASTLE("org.bouncycastle:*", "1.78", "1.87", "", "org.bouncycastle.crypto.tls.TlsRsaKeyExchange"),
+    NETTY(
+            "io.netty:*",
+            "4.2",
+            "4.2.22.Final",
+            "netty.version",
+            "io.netty.channel.MultiThreadIoEventLoopGroup",
+            "io.netty.util.ReferenceCounted",
+            "io.netty.buffer.ByteBuf",
+            "io.netty.channel.Channel",
+            "io.netty.resolver.AddressResolver",
+            "io.netty.handler.codec.DecoderException",
+            "io.netty.handler.ssl.SslContext",
+            "io.netty.handler.codec.http.HttpMethod"),
+    JACKSON(
+            "com.fasterxml.jackson.core:*",
+            "2.18",
+            "2.23.1",
+            "jackson-2-bom.version",
+            "com.fasterxml.jackson.core.StreamReadConstraints#getMaxTokenCount",
+            "com.fasterxml.jackson.core.JsonParser",
+            "com.fasterxml.jackson.databind.JavaType"),
+    MICROMETER(
+            "io.micrometer:*",
+            "1.13",
+            "1.18.1",
+            "micrometer.version",
+            "io.micrometer.prometheusmetrics.PrometheusMeterRegistry",
+            "io.micrometer.core.instrument.MeterRegistry",
+            "io.micrometer.prometheusmetrics.PrometheusConfig");
+
+    private static final Set<Library> WARNED_OF = ConcurrentHashMap.newKeySet();
+
+    private final String artifacts;
+    private final String oldest;
+    private final String tested;
+    private final String springProperty;
+    private final String marker;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
+    private final List<String> classOfEachJar;
+
+    /**
+     * Describes a library.
+     *
+     * @param springProperty sets the version in Spring Boot 4; empty if Spring Boot chooses none
+     * @param marker a {@code Class} or {@code Class#method} that is missing before the oldest version
+     * @param classOfEachJar empty if the library is one jar, or its packages state no version
+     */
+    Library(
+            String artifacts,
+            String oldest,
+            String tested,
+            String springProperty,
+            String marker,
+            String... classOfEachJar) {
+        this.artifacts = artifacts;
+        this.oldest = oldest;
+        this.tested = tested;
+        this.springProperty = springProperty;
+        this.marker = marker;
+        this.classOfEachJar = List.of(classOfEachJar);
+    }
+
+    /** Throws a {@link ConfigException} that names those of the modules that this Java runtime lacks. */
+    public static void requireModules(String... modules) {
+        List<String> missing = Stream.of(modules)
+                .filter(module -> ModuleLayer.boot().findModule(module).isEmpty())
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new ConfigException("this Java runtime lacks modules that Quorate needs: give --add-modules "
+                    + String.join(",", missing) + " to jlink or java, or use a whole runtime");
+        }
+    }
+
+    /**
+     * Throws a {@link ConfigException} if a jar of this library is too old. Warns once if its jars have different versions.
+     *
+     * @param loader of the code that uses the library
+     */
+    public void require(ClassLoader loader) {
+        String[] name = marker.split("#", 2);
+        try {
+            Class<?> type = Class.forName(name[0], true, loader);
+            if (name.length == 2
+                    && Stream.of(type.getMethods())
+                            .noneMatch(method -> method.getName().equals(name[1]))) {
+                throw new NoSuchMethodException(marker);
+            }
+        } catch (ReflectiveOperationException | LinkageError e) {
+            throw new ConfigException(advice("is too old or incomplete"), e);
+        }
+        List<String> versions = classOfEachJar.stream()
+                .flatMap(each -> versionOf(each, loader))
+                .distinct()
+                .toList();
+        if (versions.size() > 1) {
+            String mixed = advice("mixes the versions " + String.join(" and ", versions));
+            if (versions.stream().anyMatch(version -> Arrays.compare(numbers(version), numbers(oldest)) < 0)) {
+                throw new ConfigException(mixed);
+            } else if (WARNED_OF.add(this)) {
+                LoggerFactory.getLogger(Library.class).warn(mixed);
+            }
+        }
+    }
+
+    private static Stream<String> versionOf(String className, ClassLoader loader) {
+        try {
+            return Stream.ofNullable(
+                    Class.forName(className, false, loader).getPackage().getImplementationVersion());
+        } catch (ClassNotFoundException | LinkageError e) {
+            return Stream.empty(); // Not every program needs every jar.
+        }
+    }
+
+    private static int[] numbers(String version) {
+        return Pattern.compile("\\d{1,9}")
+                .matcher(version)
+                .results()
+                .mapToInt(number -> Integer.parseInt(number.group()))
+                .toArray();
+    }
+
+    private String advice(String finding) {
+        return "Quorate needs " + artifacts + " " + oldest + " or newer, and this application's copy " + finding
+                + ": set the version to " + tested + " in your build"
+                + (springProperty.isEmpty() ? "" : " (with Spring Boot, by the property " + springProperty + ")");
+    }
+}
