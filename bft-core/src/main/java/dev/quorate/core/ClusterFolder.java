@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -111,20 +112,23 @@ public record ClusterFolder(Path path) {
 
     /**
      * Sets the versions of a cluster, before it is started for the first time. If the level allows it, client 0 may back
-     * up, calls get the usual budget, and a small cluster takes fewer checkpoints. {@link #create} alone makes a cluster at {@link Versions#FIRST}.
+     * up, calls get the usual budget, and a small cluster takes fewer checkpoints.
      */
     public void setVersions(Versions versions) throws IOException {
-        ClusterConfig config = config();
+        DurableWrite.FOLDER_FILE.replace(
+                configFile(), withVersions(config(), versions).toYaml());
+    }
+
+    private static ClusterConfig withVersions(ClusterConfig config, Versions versions) {
         List<ClientInfo> clients = config.clients().stream()
                 .map(client -> new ClientInfo(
                         client.id(), client.key(), client.id().value() == 0 && Founding.hasBackups(versions)))
                 .toList();
-        ClusterConfig next = config.toBuilder()
+        return config.toBuilder()
                 .clients(clients)
                 .limits(config.limits().forNewCluster(versions).withFewerCheckpoints(config.n(), versions))
                 .versions(versions)
                 .build();
-        DurableWrite.FOLDER_FILE.replace(configFile(), next.toYaml());
     }
 
     /** The first file for an administrator's key that is not there yet. */
@@ -137,13 +141,32 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * Makes the configuration and the keys of a new cluster.
+     * Makes the configuration and the keys of a new cluster, with the defaults that {@link #setVersions} describes.
+     *
+     * @param addresses {@code host:port} of each replica
+     * @param clients how many clients to make keys for
+     * @param versions usually {@link Versions#newest}
+     * @throws ConfigException if an address or a choice makes no sense, or the folder holds a cluster already
+     */
+    public static ClusterFolder create(
+            Path path, Choices choices, List<String> addresses, int clients, Versions versions) throws IOException {
+        return create(path, choices, addresses, clients, config -> withVersions(config, versions));
+    }
+
+    /**
+     * Makes a new cluster at {@link Versions#FIRST}, which has no backups, call keys or budgets.
      *
      * @param addresses {@code host:port} of each replica
      * @param clients how many clients to make keys for
      * @throws ConfigException if an address or a choice makes no sense, or the folder holds a cluster already
      */
     public static ClusterFolder create(Path path, Choices choices, List<String> addresses, int clients)
+            throws IOException {
+        return create(path, choices, addresses, clients, UnaryOperator.identity());
+    }
+
+    private static ClusterFolder create(
+            Path path, Choices choices, List<String> addresses, int clients, UnaryOperator<ClusterConfig> finish)
             throws IOException {
         ClusterFolder folder = new ClusterFolder(path);
         if (PrivateFiles.exists(folder.configFile())) {
@@ -178,7 +201,8 @@ public record ClusterFolder(Path path) {
                 choices.protocol() == Protocol.MINBFT
                         ? Optional.of(folder.newUsigs(choices, replicas.size()))
                         : Optional.empty());
-        DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
+        DurableWrite.FOLDER_FILE.replace(
+                folder.configFile(), finish.apply(config).toYaml());
         return folder;
     }
 

@@ -17,8 +17,8 @@ public final class NewCluster {
         Protocol protocol = Protocol.valueOf(args[1].toUpperCase(Locale.ROOT));
         List<String> addresses = List.of(args).subList(2, args.length);
         int clients = 1; // Each gets a key: client-0.key, and so on.
-        ClusterFolder folder = ClusterFolder.create(Path.of(args[0]), Choices.of(protocol), addresses, clients);
-        folder.setVersions(Versions.newest(Server.service()));
+        Versions versions = Versions.newest(Server.service());
+        ClusterFolder folder = ClusterFolder.create(Path.of(args[0]), Choices.of(protocol), addresses, clients, versions);
         folder.addAdministrators(1, 1); // admin-0.key signs changes of the running cluster.
     }
 }

@@ -52,7 +52,7 @@ public record KvFolder(Path path) {
     /** Makes keys and a configuration for a cluster that differs from the usual one. */
     public static KvFolder create(Path path, Choices choices, List<Integer> ports, int clients) throws IOException {
         List<String> addresses = ports.stream().map(port -> HOST + ":" + port).toList();
-        ClusterFolder.create(path, choices, addresses, clients).setVersions(Versions.newest(new KeyValueStore()));
+        ClusterFolder.create(path, choices, addresses, clients, Versions.newest(new KeyValueStore()));
         KvFolder folder = new KvFolder(path);
         folder.describeNewStore(DEFAULT_STORE_MIB);
         return folder;
