@@ -33,7 +33,7 @@ final class ClientOptions {
     private ClientKey key;
 
     @Option(
-            names = "--timeout",
+            names = {"--timeout", "--wait"},
             paramLabel = "SECONDS",
             defaultValue = DEFAULT_TIMEOUT,
             converter = Seconds.class,

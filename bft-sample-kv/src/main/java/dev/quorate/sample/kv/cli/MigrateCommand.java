@@ -39,7 +39,7 @@ final class MigrateCommand implements Callable<Integer> {
     private ClientKey key;
 
     @Option(
-            names = "--timeout",
+            names = {"--timeout", "--wait"},
             paramLabel = "SECONDS",
             defaultValue = "60",
             converter = Seconds.class,

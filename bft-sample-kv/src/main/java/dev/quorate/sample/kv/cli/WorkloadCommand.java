@@ -79,7 +79,7 @@ final class WorkloadCommand implements Callable<Integer> {
     private Duration duration;
 
     @Option(
-            names = "--timeout",
+            names = {"--timeout", "--wait"},
             paramLabel = "SECONDS",
             defaultValue = "10",
             converter = Seconds.class,

@@ -4,11 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.usig.UsigProvider;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 class KvCommandTest {
+    @Test
+    void waitAndTimeoutAreOneOptionInEveryCommand() {
+        assertThat(KvCommand.COMMANDS.stream()
+                        .map(CommandLine::new)
+                        .flatMap(KvCommandTest::withSubcommands)
+                        .map(CommandLine::getCommandSpec))
+                .anyMatch(command -> command.findOption("--wait") != null)
+                .filteredOn(command -> !Objects.equals(command.findOption("--wait"), command.findOption("--timeout")))
+                .isEmpty();
+    }
+
+    private static Stream<CommandLine> withSubcommands(CommandLine command) {
+        return Stream.concat(
+                Stream.of(command), command.getSubcommands().values().stream().flatMap(KvCommandTest::withSubcommands));
+    }
+
     @Test
     void kvHasTheProviderForTpms() {
         assertThat(UsigProvider.named("tpm").enrolment()).isPresent();

@@ -64,7 +64,7 @@ public final class BackupCommand implements Callable<Integer> {
     private StoppedStores stores;
 
     @Option(
-            names = "--wait",
+            names = {"--wait", "--timeout"},
             paramLabel = "SECONDS",
             description = "How long to wait for the backups of others to end (default: 3600).")
     private long waitSeconds = 3600;

@@ -61,7 +61,7 @@ class ChangeOptions {
     private boolean dryRun;
 
     @Option(
-            names = "--wait",
+            names = {"--wait", "--timeout"},
             paramLabel = "SECONDS",
             defaultValue = "60",
             converter = Seconds.class,

@@ -28,8 +28,8 @@ import picocli.CommandLine.Model.OptionSpec;
  * again: it neither makes new keys nor adds a second member. The file has the SHA-256 of the command with the files that it names, and then the signed change.
  */
 record SentChange(Path file, Digest command) {
-    /** These may differ when the command is repeated. */
-    private static final Set<String> INCIDENTAL = Set.of("DIR", "--wait", "--force", "--client", "--dry-run");
+    /** These may differ when the command is repeated. An option goes by its longest name, so {@code --wait} is among them. */
+    private static final Set<String> INCIDENTAL = Set.of("DIR", "--timeout", "--force", "--client", "--dry-run");
 
     static SentChange of(ClusterFolder folder, CommandSpec spec) throws IOException {
         List<String> words = new ArrayList<>();

@@ -25,6 +25,7 @@ class SentChangeTest {
         Path card = Files.writeString(folder.resolve("new.card"), "of the wrong party");
         SentChange first = typed(folder.toString(), "--card", card.toString());
         assertThat(typed(folder.toString(), "--card", card.toString(), "--wait", "5"))
+                .isEqualTo(typed(folder.toString(), "--card", card.toString(), "--timeout", "7"))
                 .isEqualTo(first);
 
         Files.writeString(card, "of the right party");

@@ -150,7 +150,7 @@ public final class BenchCommand implements Callable<Integer> {
     private BenchStateOptions state;
 
     @Option(
-            names = "--timeout",
+            names = {"--timeout", "--wait"},
             paramLabel = "SECONDS",
             defaultValue = "10",
             converter = Seconds.class,
