@@ -13,7 +13,13 @@ final class LogLevel {
 
     /** Sets the level for this process, which has not logged yet; {@code usual} is the one if nobody said. */
     static void choose(String usual) {
+        choose(usual, usual);
+    }
+
+    /** Sets the level for this process, with another usual one for what concerns connections. */
+    static void choose(String usual, String usualOfTransport) {
         System.setProperty(VARIABLE, of(System.getenv(VARIABLE), usual));
+        System.setProperty("kv.transportLog", of(System.getenv(VARIABLE), usualOfTransport));
     }
 
     /** The level that a text names. Logback would take one that it does not know for DEBUG. */

@@ -34,7 +34,7 @@ public final class Main {
                         "",
                         "To see it work:      kv demo",
                         "To make a cluster:   kv init DIR",
-                        "KV_LOG=INFO (or DEBUG) makes client commands log to standard error.");
+                        "Warnings go to standard error. KV_LOG=INFO shows more, and KV_LOG=OFF none.");
         return commands.execute(args);
     }
 
@@ -59,7 +59,8 @@ public final class Main {
 
     private static int execute(ParseResult parsed) {
         try {
-            LogLevel.choose("OFF");
+            // Commands say themselves which replicas do not answer, or answer wrongly.
+            LogLevel.choose("WARN", "ERROR");
         } catch (CliException e) {
             throw new ParameterException(parsed.commandSpec().commandLine(), e.getMessage(), e);
         }
