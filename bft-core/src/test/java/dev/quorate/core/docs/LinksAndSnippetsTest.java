@@ -16,8 +16,9 @@ class LinksAndSnippetsTest {
     private static final Pattern DEPENDENCY =
             Pattern.compile("<artifactId>(.*)</artifactId>\\s*<version>(.*)</version>");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
-    /** TutorialTest compiles and runs the code of this page itself. */
-    private static final Path TUTORIAL = Pages.ROOT.resolve("docs/tutorial.md");
+    /** TutorialTest and SpringBootGuideTest compile and run the code of these pages. */
+    private static final List<Path> PROJECTS =
+            List.of(Pages.ROOT.resolve("docs/tutorial.md"), Pages.ROOT.resolve("docs/guides/spring-boot.md"));
 
     static List<Path> pages() {
         return Pages.all();
@@ -53,7 +54,8 @@ class LinksAndSnippetsTest {
         List<String> sources = Pages.sources("src/test/java").stream()
                 .map(source -> withoutSpace(Pages.read(source)))
                 .toList();
-        for (Path page : pages().stream().filter(each -> !each.equals(TUTORIAL)).toList()) {
+        for (Path page :
+                pages().stream().filter(each -> !PROJECTS.contains(each)).toList()) {
             for (String snippet : Pages.blocks(Pages.read(page), "java")) {
                 assertThat(sources)
                         .as("%s shows code that is in no test: %s", page, snippet)
@@ -79,7 +81,7 @@ class LinksAndSnippetsTest {
                     assertThat(pom).contains("<slf4j.version>" + dependency.group(2) + "</slf4j.version>");
                 } else if (dependency.group(1).startsWith("maven-")) {
                     assertThat(withoutSpace(pom)).contains(withoutSpace(dependency.group()));
-                } else {
+                } else if (!dependency.group(1).equals("spring-boot-starter-parent")) {
                     assertThat(Pages.modules()).anyMatch(module -> module.endsWith(dependency.group(1)));
                     assertThat(pom).contains("<version>" + dependency.group(2) + "</version>");
                 }

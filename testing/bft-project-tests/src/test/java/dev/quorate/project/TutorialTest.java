@@ -30,12 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class TutorialTest {
     /** A block of code, and the name of its file if the sentence before it ends with one. */
-    private static final Pattern BLOCK = Pattern.compile("(?ms)(?:`([\\w/.]+)`:\n\n)?^```(\\w*)\n(.*?)^```$");
+    static final Pattern BLOCK = Pattern.compile("(?ms)(?:`([\\w/.]+)`:\n\n)?^```(\\w*)\n(.*?)^```$");
 
     private static final Pattern PORT = Pattern.compile("\\b(17000|8400)\\b");
     /** What Java says about its options and about old libraries, what the shell says about killed jobs, and colours. */
     private static final Pattern NOISE = Pattern.compile(
-            "(?m)^(Picked up |WARNING: |\\w+: line \\d+: +\\d+ (Killed|Terminated)).*\n|\\e\\[[\\d;]*m");
+            "(?m)^(Picked up |WARNING: |.* Signatures are slower |\\w+: line \\d+: +\\d+ (Killed|Terminated)).*\n|\\e\\[[\\d;]*m");
 
     @TempDir
     private Path dir;
@@ -76,7 +76,7 @@ class TutorialTest {
         assertThat(shell.descendants()).as("what the page leaves running").isEmpty();
     }
 
-    private static int firstOfConsecutivePorts(int count) {
+    static int firstOfConsecutivePorts(int count) {
         List<Integer> ports = Ports.next(count);
         return ports.get(count - 1) - ports.get(0) == count - 1
                         && ports.equals(ports.stream().sorted().toList())
@@ -145,7 +145,7 @@ class TutorialTest {
     }
 
     /** On a busy machine, a call can take longer than the default of ten seconds. */
-    private static void makeClientsPatient(Path config) throws IOException {
+    static void makeClientsPatient(Path config) throws IOException {
         String limits = "\nlimits:\n";
         assertThat(Sources.read(config)).contains(limits);
         Files.writeString(
