@@ -5,7 +5,7 @@ import dev.quorate.gateway.GatewayCommand;
 import dev.quorate.operator.OperatorCommand;
 import java.util.List;
 
-/** The commands that found, watch, change, back up and restore a cluster, and its gateway: {@code ./seats --help} */
+/** The commands that found, run, watch, change, back up and restore a cluster, and its gateway: {@code ./seats --help} */
 public final class Operator {
     private Operator() {}
 

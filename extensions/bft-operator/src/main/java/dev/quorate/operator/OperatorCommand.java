@@ -23,6 +23,7 @@ import dev.quorate.operator.found.FingerprintCommand;
 import dev.quorate.operator.found.FoundCommand;
 import dev.quorate.operator.found.InitCommand;
 import dev.quorate.operator.found.JoinCommand;
+import dev.quorate.operator.replica.ReplicaCommand;
 import dev.quorate.operator.status.DashCommand;
 import dev.quorate.operator.status.MayStopCommand;
 import dev.quorate.operator.status.StatusCommand;
@@ -111,7 +112,7 @@ public final class OperatorCommand implements Runnable {
      * Runs one command for a program that knows its service, and returns the exit code. The program needs no picocli.
      *
      * @param name of the program, for help and error messages
-     * @param service makes the service in its initial state, which {@code restore} and {@code recover} need
+     * @param service makes the service in its initial state, which {@code replica}, {@code restore} and {@code recover} need
      */
     public static int execute(String name, Supplier<? extends ReplicatedService> service, String... args) {
         return execute(name, service, List.of(), args);
@@ -135,7 +136,9 @@ public final class OperatorCommand implements Runnable {
                         : CommandLine.defaultFactory().create(type);
             }
         };
-        return commandLine(factory, more).setCommandName(name).execute(args);
+        return offerReplica(commandLine(factory, more), service)
+                .setCommandName(name)
+                .execute(args);
     }
 
     static CommandLine commandLine() {
@@ -162,7 +165,7 @@ public final class OperatorCommand implements Runnable {
     }
 
     /**
-     * Adds the operator's commands, for a program that knows its service, which {@code restore} and {@code recover} need.
+     * Adds the operator's commands, for a program that knows its service, which {@code replica}, {@code restore} and {@code recover} need.
      *
      * @param service makes the service in its initial state
      */
@@ -170,7 +173,21 @@ public final class OperatorCommand implements Runnable {
         if (!program.getSubcommands().containsKey("recover")) {
             program.addSubcommand(new RecoverCommand(service));
         }
-        return addTo(program.addSubcommand(new RestoreCommand(service)));
+        return offerReplica(addTo(program.addSubcommand(new RestoreCommand(service))), service);
+    }
+
+    /** Adds {@code replica} only when the arguments are parsed: until then, the program may add its own command of that name. */
+    private static CommandLine offerReplica(CommandLine program, Supplier<? extends ReplicatedService> service) {
+        CommandLine.IParameterPreprocessor own = program.getCommandSpec().preprocessor();
+        program.getCommandSpec().preprocessor((args, command, argument, info) -> {
+            if (!program.getSubcommands().containsKey("replica")) {
+                program.addSubcommand(new CommandLine(new ReplicaCommand(service))
+                        .setOut(program.getOut())
+                        .setErr(program.getErr()));
+            }
+            return own.preprocess(args, command, argument, info);
+        });
+        return program;
     }
 
     @Override

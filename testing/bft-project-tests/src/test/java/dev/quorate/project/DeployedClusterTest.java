@@ -156,7 +156,7 @@ class DeployedClusterTest {
                     .start();
             assertThat(DeployFiles.unit("RestartPreventExitStatus")).containsExactly("" + server.waitFor());
             assertThat(Sources.read(dir.resolve("log")))
-                    .contains("port " + taken.getLocalPort(), "choose another")
+                    .contains(":" + taken.getLocalPort(), "choose a free port")
                     .doesNotContain("\tat ");
         }
     }

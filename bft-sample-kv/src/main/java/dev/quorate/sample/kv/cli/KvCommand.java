@@ -42,7 +42,7 @@ final class KvCommand extends KvProgram implements Runnable {
 
     /** All commands, in the order of the help. */
     static final List<Class<?>> COMMANDS = Stream.<Stream<Class<?>>>of(
-                    Stream.of(DemoCommand.class, PlayCommand.class, ReplicaCommand.class),
+                    Stream.of(DemoCommand.class, PlayCommand.class, KvReplicaCommand.class),
                     Stream.of(OperatorCommand.class.getAnnotation(Command.class).subcommands())
                             .map(command -> EXTENDED.getOrDefault(command, command)),
                     Stream.of(

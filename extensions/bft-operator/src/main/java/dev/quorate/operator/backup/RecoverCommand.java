@@ -124,13 +124,12 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     /** Carries out a decision for the replicas in a folder, and signs nothing. For a command that starts a replica next. */
-    public static void carryOut(CommandSpec spec, Path folder, List<Path> files) throws IOException {
-        RecoverCommand command = new RecoverCommand();
-        command.spec = spec;
-        command.path = folder;
+    public void carryOut(CommandSpec command, Path folder, List<Path> files) throws IOException {
+        spec = command;
+        path = folder;
         ClusterConfig inForce = Program.of(spec).config(folder);
         try (Pipes pipes = new Pipes(folder)) {
-            command.carryOut(Inbox.of(pipes.asFiles(files), inForce), inForce);
+            carryOut(Inbox.of(pipes.asFiles(files), inForce), inForce);
         }
     }
 

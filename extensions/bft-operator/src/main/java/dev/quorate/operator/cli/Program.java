@@ -17,10 +17,28 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @FunctionalInterface
 public interface Program {
+    /** Marks Quorate's command {@code replica}. A program's own command of that name may take other arguments. */
+    interface RunsReplica {}
+
     /** The program of a command. */
     static Program of(CommandSpec command) {
         CommandSpec top = command.root();
-        return top.userObject() instanceof Program program ? program : top::name;
+        if (top.userObject() instanceof Program program) {
+            return program;
+        }
+        return new Program() {
+            @Override
+            public String startedAs() {
+                return top.name();
+            }
+
+            @Override
+            public Optional<String> startCommand(Path folder, int replica) {
+                return Optional.ofNullable(top.subcommands().get("replica"))
+                        .filter(each -> each.getCommandSpec().userObject() instanceof RunsReplica)
+                        .map(each -> top.name() + " replica " + Text.quote(folder) + " " + replica);
+            }
+        };
     }
 
     /** How the program was started, for hints that people can copy. */

@@ -1,6 +1,8 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.operator.OperatorCommand;
+import dev.quorate.operator.replica.ReplicaCommand;
+import dev.quorate.sample.kv.KeyValueStore;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ final class CommandsPage {
 
             The commands that are marked *every service* come from `OperatorCommand`. Your own program
             [gets them, too](guides/operating.md#the-commands), under its own name. It gets `gateway` by
-            [adding a `GatewayCommand`](guides/gateway.md#for-your-own-service).
+            [adding a `GatewayCommand`](guides/gateway.md#for-your-own-service). Its `replica` has [other exit codes](guides/deploying.md#the-process) than that of `kv`.
 
             Brackets mark what you can leave out, `|` separates alternatives, and `...` marks what you can repeat.
             """;
@@ -49,7 +51,9 @@ final class CommandsPage {
         page.add(
                 Main.commands(nowhere, nowhere, CommandLine.defaultFactory(), KvCommand.COMMANDS)
                         .getCommandSpec(),
-                Optional.of(new CommandLine(new OperatorCommand()).getCommandSpec()));
+                Optional.of(new CommandLine(new OperatorCommand())
+                        .addSubcommand(new ReplicaCommand(KeyValueStore::new))
+                        .getCommandSpec()));
         page.add(new CommandLine(new dev.quorate.simulator.cli.Main()).getCommandSpec(), Optional.empty());
         page.add(
                 new CommandLine(new dev.quorate.usig.isolated.Main())

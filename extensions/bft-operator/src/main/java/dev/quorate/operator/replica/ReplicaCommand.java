@@ -1,0 +1,225 @@
+package dev.quorate.operator.replica;
+
+import dev.quorate.core.Address;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Fingerprint;
+import dev.quorate.core.Replica;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.storage.Durability;
+import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.monitor.ReplicaEndpoint;
+import dev.quorate.operator.backup.RecoverCommand;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.DurabilityName;
+import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.HttpAddress;
+import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.ReplicaChoice;
+import dev.quorate.operator.found.JoinCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code replica}: one replica, in the foreground. The exit code tells a supervisor whether to start it again. */
+@Command(
+        name = "replica",
+        description = "Run one replica in the foreground, until Ctrl-C or SIGTERM.",
+        mixinStandardHelpOptions = true,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:the replica was removed from the cluster",
+            "1:it has failed, and another start may help",
+            "2:an argument or a file has to be corrected",
+            "143:it has stopped after SIGTERM"
+        })
+public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
+    protected static final long CHECK_MILLIS = 200;
+
+    private final Optional<Supplier<? extends ReplicatedService>> service;
+
+    @Spec
+    protected CommandSpec spec;
+
+    @Mixin
+    protected ReplicaChoice choice;
+
+    @Option(
+            names = "--fingerprint",
+            paramLabel = "X",
+            converter = FingerprintArgument.class,
+            preprocessor = FingerprintArgument.Groups.class,
+            description = FingerprintArgument.DESCRIPTION)
+    private Fingerprint fingerprint;
+
+    @Option(
+            names = "--durability",
+            paramLabel = "MODE",
+            defaultValue = "sync",
+            converter = DurabilityName.class,
+            description = DurabilityName.DESCRIPTION)
+    private Durability durability;
+
+    @Option(
+            names = "--accept-changed-results",
+            description = "Go on even if replaying the log gives other results than clients may have been told.")
+    private boolean acceptChangedResults;
+
+    @Option(
+            names = "--recover",
+            arity = "1..*",
+            paramLabel = "FILE",
+            description =
+                    "First carry out the administrators' decision: name the backups and the signed files of 'recover'.")
+    private List<Path> recovery = List.of();
+
+    @Option(
+            names = "--bootstrap",
+            description = "This replica never ran before, although replica-ID.new, which says so, is not there.")
+    private boolean bootstrap;
+
+    @Option(
+            names = "--http",
+            paramLabel = HttpAddress.LABEL,
+            converter = HttpAddress.class,
+            description =
+                    "Answer GET /metrics (for Prometheus), /live and /ready (for probes) there; only on this machine "
+                            + "unless HOST says otherwise.")
+    private InetSocketAddress http;
+
+    /** Takes the service from the {@link Program}. */
+    protected ReplicaCommand() {
+        this.service = Optional.empty();
+    }
+
+    public ReplicaCommand(Supplier<? extends ReplicatedService> service) {
+        this.service = Optional.of(service);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        // Probes get their answer during a long recovery, too.
+        Optional<ReplicaEndpoint> endpoint = Optional.ofNullable(http).map(ReplicaCommand::listen);
+        try {
+            if (fingerprint != null) {
+                JoinCommand.join(spec, choice.path(), fingerprint);
+            }
+            if (!recovery.isEmpty()) {
+                service.map(RecoverCommand::new).orElseGet(RecoverCommand::new).carryOut(spec, choice.path(), recovery);
+            }
+            ClusterConfig config = Program.of(spec).config(choice.path());
+            Address address = Address.of(ClusterFolder.replica(config, choice.id()));
+            ReplicatedService code = newService();
+            try (Replica replica = start(code, endpoint)) {
+                endpoint.ifPresent(to -> to.watch(replica));
+                return serve(replica, code, address);
+            }
+        } finally {
+            endpoint.ifPresent(ReplicaEndpoint::close);
+        }
+    }
+
+    /** Makes the service in its initial state. */
+    protected ReplicatedService newService() throws IOException {
+        try {
+            return service.isPresent()
+                    ? service.get().get()
+                    : Program.of(spec).service(choice.path()).orElseThrow();
+        } catch (ConfigException | IllegalArgumentException e) {
+            // The message may list several mistakes in the service's classes, each on a line.
+            throw CliException.mistake(String.valueOf(e.getMessage()).replaceAll("\\R\\s*", " "), e);
+        }
+    }
+
+    /** Ends the command if the replica cannot open its store, its USIG or its port. Each may be available again later. */
+    protected CliException cannotStart(IOException e) {
+        return CliException.failure(PrivateFiles.explain(e), e);
+    }
+
+    /** Called once the replica listens. Has to return when the replica stops. */
+    protected void onStarted(Replica replica, ReplicatedService code) throws InterruptedException {}
+
+    /** Called in the shutdown hook, after the replica has been closed. */
+    protected void onShutdown() {}
+
+    private static ReplicaEndpoint listen(InetSocketAddress address) {
+        try {
+            return ReplicaEndpoint.start(address);
+        } catch (IOException e) {
+            throw CliException.mistake(e.getMessage(), e);
+        }
+    }
+
+    private Replica start(ReplicatedService code, Optional<ReplicaEndpoint> endpoint) {
+        StoreProvider store = FileStore.in(storeDirectory(), durability);
+        try {
+            return new ClusterFolder(choice.path()).start(choice.id(), code, builder -> {
+                builder.acceptChangedResults(acceptChangedResults).storage(store);
+                if (bootstrap) {
+                    builder.bootstrap(true);
+                }
+                endpoint.ifPresent(to -> builder.listener(to.listener()).storage(to.timed(store)));
+            });
+        } catch (IllegalArgumentException e) {
+            throw CliException.mistake(e.getMessage(), e);
+        } catch (IOException e) {
+            throw cannotStart(e);
+        }
+    }
+
+    private Path storeDirectory() {
+        return new ClusterFolder(choice.path()).storeDirectory(choice.id());
+    }
+
+    private int serve(Replica replica, ReplicatedService code, Address address) throws InterruptedException {
+        Thread stop = new Thread(() -> {
+            replica.close();
+            onShutdown();
+        });
+        Runtime.getRuntime().addShutdownHook(stop);
+        PrintWriter out = spec.commandLine().getOut();
+        boolean isShuttingDown;
+        try {
+            out.println("replica " + choice.id() + " listens on " + address);
+            out.flush();
+            onStarted(replica, code);
+            while (replica.isRunning()) {
+                Thread.sleep(CHECK_MILLIS);
+            }
+        } finally {
+            isShuttingDown = !remove(stop);
+        }
+        if (isShuttingDown) {
+            stop.join();
+        } else if (replica.isRemoved()) {
+            out.println("replica " + choice.id() + " is no member of the cluster any more; its files and "
+                    + storeDirectory() + " can be deleted once the others have the state (see '"
+                    + spec.root().name() + " members')");
+        } else {
+            throw CliException.failure("replica " + choice.id() + " has stopped by itself; its log says why");
+        }
+        return 0;
+    }
+
+    /** Returns false if the process is ending already. */
+    private static boolean remove(Thread hook) {
+        try {
+            return Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            return false;
+        }
+    }
+}
