@@ -60,12 +60,12 @@
       <artifactId>bft-usig-tpm</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Commands that found, watch, change, back up and restore a cluster. -->
+    <!-- Commands that found, run, watch, change, back up and restore a cluster. -->
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-operator</artifactId>
     </dependency>
-    <!-- Faster signatures on Linux on x86-64. Before Java 25 they need the options that the script cluster passes. -->
+    <!-- Faster signatures on Linux on x86-64. Before Java 25 they need the options in java.options. -->
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-crypto-native</artifactId>

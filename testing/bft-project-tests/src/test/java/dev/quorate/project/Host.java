@@ -78,6 +78,9 @@ abstract class Host implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command.stream()
                 .map(word -> PATH.matcher(word).replaceAll(Matcher.quoteReplacement(root.toString()) + "/$1"))
                 .map(word -> word.replaceAll("/(app|opt/seats)/seats.jar", Matcher.quoteReplacement(jar.toString())))
+                .map(word -> word.replace(
+                        "/opt/seats/java.options",
+                        Sources.ROOT.resolve("starter/java.options").toString()))
                 .map(word -> word.replace("0.0.0.0 17100", "127.0.0.1 " + httpPort))
                 .map(word -> word.matches("(/usr/bin/)?java") ? Programs.JAVA : word)
                 .toList());

@@ -41,6 +41,9 @@ class ScriptLocaleTest {
         Path target = Files.createDirectories(copy.resolveSibling("target"));
         Files.createFile(target.resolve(copy.getFileName() + ".jar"));
         Files.createFile(target.resolve(copy.getFileName() + ".stamp"));
+        Files.copy(
+                Path.of("../.mvn/launcher.sh"),
+                Files.createDirectory(temporary.resolve(".mvn")).resolve("launcher.sh"));
         return Files.copy(Path.of("..", script), copy);
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,16 +33,8 @@ public final class ReplicaProcess {
     /** Java options for replicas that should start quickly. */
     public static final List<String> QUICK_START = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-    /**
-     * Java's own limits for inlining make the optimising compiler work for a minute; with these it is done after 20 s, and its code
-     * is as fast.
-     */
-    static final List<String> LESS_INLINING =
-            List.of("-XX:MaxInlineLevel=4", "-XX:InlineSmallCode=500", "-XX:FreqInlineSize=80");
-
     /** A heap that starts small and grows with the state. */
-    static final List<String> SMALL_HEAP =
-            List.of("-XX:+UseSerialGC", "-XX:InitialRAMPercentage=0", "-Xmn32m", "-XX:+UseTransparentHugePages");
+    static final List<String> SMALL_HEAP = optionsIn("small-heap.options");
 
     /** If the user sets one of these options, {@link #SMALL_HEAP} is left out. Java refuses to start with two collectors. */
     static final Pattern CHOSEN_HEAP = Pattern.compile("-XX:[+-]Use[A-Za-z0-9]*GC|-Xm[sn]|-XX:InitialRAMPercentage");
@@ -49,12 +42,7 @@ public final class ReplicaProcess {
     /** Java options for replicas that should be fast in the long run, as in the {@code kv} script. */
     public static final List<String> FULL_SPEED = fullSpeed(System.getenv());
 
-    /** Java options that native signatures need, as in the {@code kv} script. */
-    private static final List<String> NATIVE = List.of(
-            "--enable-native-access=ALL-UNNAMED",
-            "-XX:+IgnoreUnrecognizedVMOptions",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:GCLockerRetryAllocationCount=1000");
+    private static final List<String> COMMON = optionsIn("java.options");
 
     /** The archive of classes that this process was started with, if any. */
     private static final List<String> ARCHIVE = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -79,9 +67,19 @@ public final class ReplicaProcess {
         boolean isChosen = Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
                 .anyMatch(name ->
                         CHOSEN_HEAP.matcher(environment.getOrDefault(name, "")).find());
-        return isChosen
-                ? LESS_INLINING
-                : Stream.concat(LESS_INLINING.stream(), SMALL_HEAP.stream()).toList();
+        return isChosen ? List.of() : SMALL_HEAP;
+    }
+
+    /** Reads an argument file of the {@code kv} script. Java cannot do that itself, because the file may be in a jar. */
+    private static List<String> optionsIn(String file) {
+        try (InputStream in = ReplicaProcess.class.getResourceAsStream(file)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("-"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Starts {@code kv replica} with the Java and the class path of this process; its output goes to {@code log}. */
@@ -95,8 +93,8 @@ public final class ReplicaProcess {
             throws IOException {
         List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(COMMON);
         command.addAll(javaOptions);
-        command.addAll(NATIVE);
         command.addAll(ARCHIVE);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
         command.addAll(

@@ -10,18 +10,16 @@ import org.junit.jupiter.api.Test;
 
 final class ReplicaProcessTest {
     @Test
-    void theScriptStartsReplicasWithTheSameOptions() throws IOException {
-        assertThat(Files.readString(Path.of("kv")))
-                .contains("options=(" + String.join(" ", ReplicaProcess.LESS_INLINING) + ")")
-                .contains("options+=(" + String.join(" ", ReplicaProcess.SMALL_HEAP) + ")")
-                .contains("chosen='" + ReplicaProcess.CHOSEN_HEAP + "'");
+    void theScriptLeavesOutTheSmallHeapForTheSameOptions() throws IOException {
+        assertThat(Files.readString(Path.of("kv"))).contains("chosen='" + ReplicaProcess.CHOSEN_HEAP + "'");
     }
 
     @Test
     void aUsersCollectorGoesFirstButALimitOfTheHeapChangesNothing() {
         assertThat(ReplicaProcess.fullSpeed(Map.of("JAVA_TOOL_OPTIONS", "-Xmx512m")))
-                .containsAll(ReplicaProcess.SMALL_HEAP);
+                .contains("-XX:+UseSerialGC")
+                .allMatch(option -> option.startsWith("-X"));
         assertThat(ReplicaProcess.fullSpeed(Map.of("JDK_JAVA_OPTIONS", "-Xmx8g -XX:+UseG1GC")))
-                .isEqualTo(ReplicaProcess.LESS_INLINING);
+                .isEmpty();
     }
 }

@@ -1,0 +1,87 @@
+package dev.quorate.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The scripts, in a checkout as {@code mvn package} leaves it. Java prints its arguments there, and Maven only makes the jar. */
+@EnabledOnOs(OS.LINUX)
+class LauncherTest {
+    private static final String KV = "bft-sample-kv/kv";
+    private static final String SIMULATE = "bft-simulator/simulate";
+    private static final String BUILDS = "building from source";
+
+    @TempDir
+    private Path root;
+
+    @ParameterizedTest
+    @ValueSource(strings = {KV, SIMULATE})
+    void mavensJarsAreUsedUntilASourceChanges(String script) throws Exception {
+        Path target = packaged(script);
+        // A build was killed before it had written its number.
+        Files.createDirectory(target.resolve(Path.of(script).getFileName() + ".lock"));
+        assertThat(run(script, "--help")).doesNotContain(BUILDS).endsWith("--help");
+
+        Files.setLastModifiedTime(
+                write("bft-core/src/main/New.java", ""),
+                FileTime.from(Instant.now().plusSeconds(60)));
+        assertThat(run(script, "--help")).contains(BUILDS).endsWith("--help");
+    }
+
+    @Test
+    void anOldCopyOfAModuleIsNotUsed() throws Exception {
+        Files.writeString(packaged(KV).resolve("lib/bft-core-1.jar"), "from the local repository");
+
+        assertThat(run(KV, "--help")).contains(BUILDS);
+    }
+
+    @Test
+    void serversGetTheOptimisingCompiler() throws Exception {
+        packaged(KV);
+
+        assertThat(run(KV, "get")).contains("TieredStopAtLevel");
+        assertThat(run(KV, "gateway") + run(KV, "replica")).doesNotContain("TieredStopAtLevel");
+    }
+
+    /** Returns the folder of the script's jar. */
+    private Path packaged(String script) throws IOException {
+        String text = Sources.read(Sources.ROOT.resolve(script));
+        write(script, text);
+        write(".mvn/launcher.sh", Sources.read(Sources.ROOT.resolve(".mvn/launcher.sh")));
+        write("pom.xml", "  <version>1</version>\n");
+        for (String module : Sources.groups(
+                "(\\S+)", Sources.groups("\\nmodules=\\(([^)]+)\\)", text).get(0))) {
+            write(module + "/target/" + Path.of(module).getFileName() + "-1.jar", "");
+            write(module + "/target/lib/bft-core-1.jar", "");
+        }
+        Path jar = write(script.replace("/", "/target/") + ".jar", "");
+        write("bin/java", "#!/bin/sh\necho \"$@\"\n");
+        write("bin/mvn", "#!/bin/sh\ntouch '" + jar + "'\n");
+        return jar.getParent();
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Path file = root.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.setPosixFilePermissions(
+                Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private String run(String script, String argument) throws IOException, InterruptedException {
+        ProcessBuilder command = new ProcessBuilder("bash", root.resolve(script).toString(), argument);
+        command.environment().put("JAVA_HOME", root.toString());
+        command.environment().put("PATH", root.resolve("bin") + ":" + System.getenv("PATH"));
+        return Programs.run(command);
+    }
+}
