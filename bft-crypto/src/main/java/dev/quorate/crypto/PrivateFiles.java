@@ -109,7 +109,9 @@ public final class PrivateFiles {
             }
         }
         Map<String, Object> own = Files.readAttributes(path, "unix:uid,nlink,isDirectory", NOFOLLOW_LINKS);
+        // The owner of a symbolic link has no rights by that, and only root could change it.
         if (own.get("uid").equals(ROOT)
+                && !Files.isSymbolicLink(path)
                 && (own.get("nlink").equals(1) || own.get("isDirectory").equals(true))) {
             Files.setAttribute(path, "unix:gid", owner.get("gid"), NOFOLLOW_LINKS);
             Files.setAttribute(path, "unix:uid", owner.get("uid"), NOFOLLOW_LINKS);

@@ -2,6 +2,7 @@ package dev.quorate.core.storage;
 
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.core.storage.disk.Disk;
+import dev.quorate.crypto.Plugins;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +22,7 @@ enum Engines {
     ROCKSDB_IF_AVAILABLE;
 
     private static final Logger LOG = LoggerFactory.getLogger(FileStore.class);
+    private static final String PROPERTY = "quorate.rocksdb";
 
     StateEngine open(Disk disk, FileStoreSettings settings) throws IOException {
         if (!(disk instanceof DirectoryDisk local)) {
@@ -37,24 +38,21 @@ enum Engines {
             LOG.info(onHeap(disk, "the program asked for this engine"));
             return JournalEngine.open(disk, settings);
         }
-        StateEngineProvider rocksDb;
-        try {
-            rocksDb = loadRocksDb();
-        } catch (IOException e) {
-            if (inRocksDb) {
-                throw unavailable(database, e);
-            }
-            LOG.warn(onHeap(disk, e.getMessage()));
+        Optional<StateEngineProvider> rocksDb = loadRocksDb(local, inRocksDb);
+        if (rocksDb.isEmpty()) {
+            LOG.warn(onHeap(disk, absence()));
             return JournalEngine.open(disk, settings);
         }
         LOG.info("The map is kept in RocksDB, in {}. It may be larger than the heap", database);
-        return rocksDb.open(database);
+        return rocksDb.get().open(database);
     }
 
     /** Opens the store's map without changing a file. A store without a map gives an empty engine. */
     static StateEngine openToRead(Disk disk) throws IOException {
         if (disk instanceof DirectoryDisk local && hasRocksDb(disk)) {
-            return loadRocksDb().openToRead(local.directory().resolve(Layout.ROCKSDB));
+            return loadRocksDb(local, true)
+                    .orElseThrow()
+                    .openToRead(local.directory().resolve(Layout.ROCKSDB));
         }
         MemoryEngine records = new MemoryEngine();
         List<String> names = disk.list();
@@ -100,16 +98,34 @@ enum Engines {
         return names.contains(Layout.JOURNAL) || names.contains(Layout.OLD_JOURNAL);
     }
 
-    private static StateEngineProvider loadRocksDb() throws IOException {
+    /** Empty if the program does without RocksDB. A library that does not load is a failure, because a new map would stay on the heap. */
+    private static Optional<StateEngineProvider> loadRocksDb(DirectoryDisk disk, boolean holdsMap)
+            throws StoreException {
         try {
-            StateEngineProvider provider = ServiceLoader.load(StateEngineProvider.class)
-                    .findFirst()
-                    .orElseThrow(() -> new IOException("bft-state-rocksdb is not on the class path"));
-            provider.load();
+            Optional<StateEngineProvider> provider = isTurnedOff()
+                    ? Optional.empty()
+                    : Plugins.of(StateEngineProvider.class).findFirst();
+            if (provider.isPresent()) {
+                provider.get().load(disk.directory());
+            } else if (holdsMap) {
+                throw new IOException(absence());
+            }
             return provider;
+        } catch (IOException e) {
+            throw unavailable(disk, holdsMap, e);
         } catch (ServiceConfigurationError | LinkageError e) {
-            throw new IOException("bft-state-rocksdb does not load: " + e, e);
+            throw unavailable(disk, holdsMap, new IOException("bft-state-rocksdb does not load: " + e, e));
         }
+    }
+
+    private static boolean isTurnedOff() {
+        return "false".equalsIgnoreCase(System.getProperty(PROPERTY));
+    }
+
+    private static String absence() {
+        return isTurnedOff()
+                ? "-D" + PROPERTY + "=false turns RocksDB off"
+                : "bft-state-rocksdb is not on the class path";
     }
 
     private static String onHeap(Disk disk, String reason) {
@@ -117,13 +133,16 @@ enum Engines {
                 + "). It must fit into the heap, and each start reads all of it";
     }
 
-    private static StoreException unavailable(Path database, IOException cause) {
+    private static StoreException unavailable(DirectoryDisk disk, boolean holdsMap, IOException cause) {
+        String onHeap = "start Java with -D" + PROPERTY + "=false";
         return new StoreException(
                 StoreException.Reason.FAILED,
-                "the map in " + database + " needs RocksDB, but " + cause.getMessage()
-                        + ". Run the replica with bft-state-rocksdb on a machine where its native library loads. Or, if the"
-                        + " other replicas are healthy, delete that directory: the replica then fetches the map from them,"
-                        + " and holds it on the heap",
+                "the map in " + disk.directory().resolve(Layout.ROCKSDB) + " needs RocksDB, but " + cause.getMessage()
+                        + ". Run the replica with bft-state-rocksdb on a machine where its native library loads. Or"
+                        + (holdsMap
+                                ? ", if the other replicas are healthy, delete that directory and " + onHeap
+                                        + ": the replica then fetches the map from them, and holds it on the heap"
+                                : " " + onHeap + ": the map then stays on the heap"),
                 cause);
     }
 }

@@ -4,12 +4,14 @@ import dev.quorate.core.storage.Journal.Head;
 import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.core.storage.disk.Disk;
 import dev.quorate.core.storage.disk.DiskFile;
+import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /** Reads a {@link Journal} into memory. Writes nothing, and allocates nothing that the file is too short for. */
 final class JournalReader {
@@ -82,7 +84,8 @@ final class JournalReader {
                 offset += entry == null ? EntryFormat.ALIGNMENT : entry.header().entryBytes();
             }
         } catch (IOException e) {
-            // The rest of the records will come from peers.
+            LoggerFactory.getLogger(FileStore.class)
+                    .warn("The rest of {} in {} cannot be salvaged: {}", name, disk, PrivateFiles.explain(e));
         }
     }
 

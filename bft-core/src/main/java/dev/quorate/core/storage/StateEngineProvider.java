@@ -16,6 +16,15 @@ public interface StateEngineProvider {
     void load() throws IOException;
 
     /**
+     * Loads the native library as {@link #load()} does.
+     *
+     * @param spare a directory into which the library may be unpacked for a moment, if the temporary one does not do
+     */
+    default void load(Path spare) throws IOException {
+        load();
+    }
+
+    /**
      * Opens the engine, after {@link #load}. The caller holds the store's lock.
      *
      * @param directory for this engine alone; need not exist

@@ -4,49 +4,19 @@ import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StateEngineProvider;
 import dev.quorate.core.storage.StoreException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import org.rocksdb.NativeLibraryLoader;
-import org.rocksdb.RocksDB;
+import java.util.Optional;
 
 /** Loads RocksDB's native library, and opens engines. Thread-safe. */
 public final class RocksProvider implements StateEngineProvider {
-    private static boolean loaded;
-
     @Override
     public void load() throws IOException {
-        loadOnce();
+        NativeLibrary.load(Optional.empty());
     }
 
-    /** By itself, RocksDB deletes the unpacked library only at a clean exit, so each killed process would leave a copy. */
-    private static synchronized void loadOnce() throws IOException {
-        if (loaded) {
-            return;
-        }
-        try {
-            Path unpacked = Files.createTempDirectory("quorate-rocksdb");
-            unpacked.toFile().deleteOnExit();
-            try {
-                NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
-            } finally {
-                deleteIfPossible(unpacked);
-            }
-            RocksDB.loadLibrary();
-            loaded = true;
-        } catch (IOException | RuntimeException | LinkageError e) {
-            throw new IOException(
-                    "RocksDB's native library does not load: " + e + ". It is unpacked into the directory that"
-                            + " -Djava.io.tmpdir names, which must have 20 MB free and allow execution",
-                    e);
-        }
-    }
-
-    private static void deleteIfPossible(Path unpacked) {
-        try {
-            Directories.delete(unpacked);
-        } catch (IOException e) {
-            // Windows cannot delete a library that is in use.
-        }
+    @Override
+    public void load(Path spare) throws IOException {
+        NativeLibrary.load(Optional.of(spare));
     }
 
     @Override

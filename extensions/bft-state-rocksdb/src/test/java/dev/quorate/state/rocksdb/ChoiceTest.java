@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Which engine a store takes. */
+@Isolated("it sets a system property")
 class ChoiceTest {
     @TempDir
     private Path folder;
@@ -37,7 +39,16 @@ class ChoiceTest {
         }
     }
 
-    private static boolean useWithoutTheModule(StoreProvider provider) throws StoreException {
+    private static boolean useWithoutRocksDb(StoreProvider provider) throws StoreException {
+        System.setProperty("quorate.rocksdb", "false");
+        try {
+            return use(provider);
+        } finally {
+            System.clearProperty("quorate.rocksdb");
+        }
+    }
+
+    private static boolean useFromAPool(StoreProvider provider) throws StoreException {
         ClassLoader usual = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(ClassLoader.getPlatformClassLoader());
         try {
@@ -67,12 +78,19 @@ class ChoiceTest {
     }
 
     @Test
-    void withoutTheModuleARocksDbStoreIsRefusedUntilItsMapIsDeleted() throws Exception {
+    void theClassLoaderOfTheThreadMakesNoDifference() throws Exception {
+        assertThat(useFromAPool(FileStore.in(folder))).isFalse();
+        assertThat(useFromAPool(FileStore.in(folder))).isTrue();
+        assertThat(report()).contains("map: in RocksDB");
+    }
+
+    @Test
+    void withoutRocksDbARocksDbStoreIsRefusedUntilItsMapIsDeleted() throws Exception {
         use(FileStore.in(folder));
-        assertThatThrownBy(() -> useWithoutTheModule(FileStore.in(folder)))
-                .hasMessageContainingAll("bft-state-rocksdb is not on the class path", "delete that directory");
+        assertThatThrownBy(() -> useWithoutRocksDb(FileStore.in(folder)))
+                .hasMessageContainingAll("turns RocksDB off", "delete that directory");
         Directories.delete(folder.resolve("map-rocksdb"));
-        assertThat(useWithoutTheModule(FileStore.in(folder))).isFalse();
+        assertThat(useWithoutRocksDb(FileStore.in(folder))).isFalse();
         assertThat(report()).contains("map: in a journal");
     }
 

@@ -1,0 +1,94 @@
+package dev.quorate.state.rocksdb;
+
+import java.beans.Statement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.RocksDB;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Unpacks and loads RocksDB's native library, once for each class loader. Thread-safe. */
+final class NativeLibrary {
+    private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
+    private static final String PREFIX = "quorate-rocksdb";
+
+    private static boolean isLoaded;
+
+    private NativeLibrary() {}
+
+    /** @param spare where to unpack the library if Java's temporary directory is full, or forbids execution */
+    static synchronized void load(Optional<Path> spare) throws IOException {
+        if (isLoaded) {
+            return;
+        }
+        try {
+            loadBelow(Path.of(System.getProperty("java.io.tmpdir")));
+        } catch (IOException first) {
+            try {
+                loadBelow(spare.orElseThrow(() -> new IOException("no other directory"))
+                        .toAbsolutePath());
+            } catch (IOException second) {
+                first.addSuppressed(second);
+                throw first;
+            }
+            LOG.info(
+                    "RocksDB was unpacked into {}, because java.io.tmpdir does not do: {}",
+                    spare.get(),
+                    first.getCause().toString());
+        }
+        isLoaded = true;
+    }
+
+    /** By itself, RocksDB deletes the unpacked library only at a clean exit, so each killed process would leave a copy. */
+    private static void loadBelow(Path parent) throws IOException {
+        try {
+            Path unpacked = Files.createTempDirectory(parent, PREFIX);
+            unpacked.toFile().deleteOnExit();
+            try {
+                NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
+                if (RocksDB.class.getClassLoader() != ClassLoader.getSystemClassLoader()) {
+                    Directories.list(unpacked, "").forEach(NativeLibrary::keepLoaded);
+                }
+            } finally {
+                deleteIfPossible(unpacked);
+            }
+            RocksDB.loadLibrary();
+        } catch (IOException | RuntimeException | LinkageError e) {
+            throw new IOException(
+                    "RocksDB's native library does not load: " + e + ". It is unpacked into the directory that"
+                            + " -Djava.io.tmpdir names, which must have 20 MB free and allow execution",
+                    e);
+        }
+    }
+
+    /**
+     * Java unloads a library with its class loader. But RocksDB's threads go on, and its copies share static data, so a later deployment
+     * would crash. A library belongs to the class that calls {@code System.load}. So a class of Java itself loads the same file by a second
+     * name, which only counts a reference. Where that fails, a shutdown hook holds on to the application's class loader.
+     */
+    private static void keepLoaded(Path library) {
+        try {
+            Path link = Files.createLink(library.resolveSibling("kept-" + library.getFileName()), library);
+            new Statement(System.class, "load", new Object[] {
+                        link.toAbsolutePath().toString()
+                    })
+                    .execute();
+        } catch (Exception | LinkageError e) {
+            LOG.warn("The application's class loader stays until Java ends, to keep RocksDB loaded: {}", e.toString());
+            Thread holder = new Thread(() -> {}, PREFIX);
+            holder.setContextClassLoader(RocksDB.class.getClassLoader());
+            Runtime.getRuntime().addShutdownHook(holder);
+        }
+    }
+
+    private static void deleteIfPossible(Path unpacked) {
+        try {
+            Directories.delete(unpacked);
+        } catch (IOException e) {
+            // Windows cannot delete a library that is in use.
+        }
+    }
+}
