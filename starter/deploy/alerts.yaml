@@ -24,7 +24,7 @@ groups:
           count by (job) (
             min by (job, instance) (quorate_working_peers)
               < on (job) group_left () (quantile by (job) (0.5, max by (job, instance) (quorate_replicas)) - 1)
-          ) > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+          ) > clamp_max(quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults)), 1)
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.health.Links;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,12 +12,12 @@ import java.util.stream.Stream;
  *
  * <p>Up to <i>f</i> answers may be lies. A replica's word about another one counts only if <i>f</i>+1 agree, so liars cannot
  * discredit a correct replica. The cluster is available only if a quorum is ready, and every quorum has a correct replica. A liar
- * can only make itself look sick.
+ * can only make itself and its own links look sick.
  */
 public final class ClusterHealth {
     /** How a cluster is doing. */
     public enum State {
-        /** All replicas are ready, none names a {@link Trouble}, and none has been caught lying. */
+        /** All replicas are ready and hear each other, none names a {@link Trouble}, and none has been caught lying. */
         HEALTHY,
         /** A quorum is ready, so the cluster serves requests. It tolerates fewer faults than it should. */
         DEGRADED,
@@ -29,7 +30,11 @@ public final class ClusterHealth {
         }
     }
 
+    /** Two replicas. The first has the lower id. */
+    public record Link(ReplicaId one, ReplicaId other) {}
+
     private final ClusterConfig config;
+    private final Links links = new Links(this::hears);
     private final Map<ReplicaId, ReplicaStatus> answers;
 
     private ClusterHealth(ClusterConfig config, Map<ReplicaId, ReplicaStatus> answers) {
@@ -48,7 +53,7 @@ public final class ClusterHealth {
 
     /**
      * Whether the other replicas are a quorum without this one, as far as this one can tell. A replica that is blocked or has
-     * stopped hears nobody, so it cannot tell.
+     * stopped hears nobody, so it cannot tell. From level 4 on, the others also have to hear each other.
      */
     public static boolean mayStop(ClusterConfig config, ReplicaStatus own) {
         long others = own.workingPeers().stream()
@@ -56,15 +61,32 @@ public final class ClusterHealth {
                         own.connectedReplicas().contains(peer) && !own.faulty().contains(peer))
                 .count();
         return own.health() != ReplicaHealth.STALLED
-                && others >= config.protocol().quorum(config.n());
+                && Math.min(others, own.details().linkedPeers().orElse(config.n()))
+                        >= config.protocol().quorum(config.n());
     }
 
-    /** Whether a quorum of the other replicas is ready, not counting those that have been caught lying. */
+    /** Whether a quorum of the other replicas is ready and hears each other, not counting those that have been caught lying. */
     public boolean mayStop(ReplicaId replica) {
-        return ready().stream()
-                        .filter(other -> !other.equals(replica) && !isFaulty(other))
-                        .count()
-                >= quorum();
+        List<ReplicaId> others = ready().stream()
+                .filter(other -> !other.equals(replica) && !isFaulty(other))
+                .toList();
+        return links.largestGroup(others) >= quorum();
+    }
+
+    /** The pairs of ready replicas of which one does not hear the other. */
+    public List<Link> missingLinks() {
+        List<ReplicaId> ready = ready();
+        return ready.stream()
+                .flatMap(one -> ready.stream()
+                        .filter(other -> one.compareTo(other) < 0 && links.isMissing(one, other))
+                        .map(other -> new Link(one, other)))
+                .toList();
+    }
+
+    private boolean hears(ReplicaId replica, ReplicaId peer) {
+        ReplicaStatus status = answers.get(replica);
+        return status.connectedReplicas().contains(peer)
+                && status.workingPeers().contains(peer);
     }
 
     public State state() {
@@ -73,6 +95,7 @@ public final class ClusterHealth {
         }
         return ready().size() == config.n()
                         && members().noneMatch(this::isFaulty)
+                        && missingLinks().isEmpty()
                         && answers.values().stream()
                                 .allMatch(own -> own.trouble().isEmpty())
                 ? State.HEALTHY
@@ -130,6 +153,16 @@ public final class ClusterHealth {
     @Override
     public String toString() {
         return state().label() + ": " + ready().size() + " of " + config.n() + " replicas are ready, and " + quorum()
-                + " are needed";
+                + " are needed"
+                + missingLinks().stream()
+                        .findFirst()
+                        .map(link -> "; " + describe(link))
+                        .orElse("");
+    }
+
+    /** A missing link in words, with the replicas' numbers. */
+    public String describe(Link missing) {
+        return "the link between replicas " + config.replica(missing.one()).number() + " and "
+                + config.replica(missing.other()).number() + " is missing";
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.core.storage.Durability;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A replica's status, as reported by the replica itself.
@@ -56,11 +57,13 @@ public record ReplicaStatus(
     /** Further facts about a replica. Later versions add methods here, so that the status needs no further constructor. Immutable. */
     public static final class Details {
         /** The details of a replica that reports none. */
-        public static final Details NONE = new Details(0);
+        public static final Details NONE = new Details(0, OptionalInt.empty());
 
         private final int javaVersion;
+        private final OptionalInt linkedPeers;
 
-        private Details(int javaVersion) {
+        private Details(int javaVersion, OptionalInt linkedPeers) {
+            this.linkedPeers = linkedPeers;
             this.javaVersion = javaVersion;
         }
 
@@ -71,22 +74,34 @@ public record ReplicaStatus(
 
         /** A copy of these details with another {@link #javaVersion()}. */
         public Details withJavaVersion(int version) {
-            return new Details(version);
+            return new Details(version, linkedPeers);
+        }
+
+        /** How many of the replica's working peers all hear each other, without those that were caught lying; empty below level 4. */
+        public OptionalInt linkedPeers() {
+            return linkedPeers;
+        }
+
+        /** A copy of these details with other {@link #linkedPeers()}. */
+        public Details withLinkedPeers(int peers) {
+            return new Details(javaVersion, OptionalInt.of(peers));
         }
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof Details that && javaVersion == that.javaVersion;
+            return other instanceof Details that
+                    && javaVersion == that.javaVersion
+                    && linkedPeers.equals(that.linkedPeers);
         }
 
         @Override
         public int hashCode() {
-            return javaVersion;
+            return 31 * javaVersion + linkedPeers.hashCode();
         }
 
         @Override
         public String toString() {
-            return "Details[javaVersion=" + javaVersion + "]";
+            return "Details[javaVersion=" + javaVersion + ", linkedPeers=" + linkedPeers + "]";
         }
     }
 

@@ -49,7 +49,9 @@ public record Versions(int level, int service) {
         /** Level 4: a record that binds nobody is synced with the next one that does. An earlier release would vote again after a crash. */
         DEFERRED_SYNCS(4),
         /** Level 4: the primary of PBFT leaves the replies to its backups. */
-        SPARED_REPLIES(4);
+        SPARED_REPLIES(4),
+        /** Level 4: a replica tells its peers whom it does not hear. */
+        REPORTED_LINKS(4);
 
         private final int level;
 

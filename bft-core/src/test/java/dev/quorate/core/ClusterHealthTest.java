@@ -81,8 +81,14 @@ class ClusterHealthTest {
 
     @Test
     void aLiarDiscreditsNobodyButItself() {
-        says(3, READY, "", "012");
+        says(3, READY, "012", "012");
         assertThat(health().state()).isEqualTo(State.HEALTHY);
+        says(3, READY, "", "012");
+        assertThat(health().ready()).isEqualTo(ids("0123"));
+        assertThat(health().missingLinks())
+                .hasSize(3)
+                .allMatch(link -> link.other().equals(id(3)));
+        assertThat(health().mayStop(id(3))).isTrue();
         says(3, NO_QUORUM, "", "012");
         assertThat(health().state()).isEqualTo(State.DEGRADED);
         assertThat(health().ready()).isEqualTo(ids("012"));
@@ -131,5 +137,20 @@ class ClusterHealthTest {
                         status(0, READY, "123", "123", "3"),
                         status(0, STALLED, "123", "123", "")))
                 .noneMatch(own -> ClusterHealth.mayStop(CONFIG, own));
+    }
+
+    @Test
+    void withAMissingLinkOnlyItsEndsMayStop() {
+        says(2, READY, "13", "");
+        assertThat(health())
+                .hasToString(
+                        "degraded: 4 of 4 replicas are ready, and 3 are needed; the link between replicas 0 and 2 is missing");
+        assertThat(ids("0123")).filteredOn(health()::mayStop).isEqualTo(ids("02"));
+    }
+
+    @Test
+    void aLinkIsMissingAsSoonAsItsConnectionIs() {
+        answers.put(id(2), status(2, READY, "13", "013", ""));
+        assertThat(health().missingLinks()).containsExactly(new ClusterHealth.Link(id(0), id(2)));
     }
 }

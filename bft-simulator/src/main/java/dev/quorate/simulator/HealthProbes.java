@@ -1,5 +1,7 @@
 package dev.quorate.simulator;
 
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Peer;
@@ -14,6 +16,7 @@ import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.situation.Situation;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,6 +28,8 @@ final class HealthProbes {
 
     /** Most runs are shorter than the grace period. So many of them get an outage that outlasts it. */
     private static final double SHARE_WITH_OUTAGE = 0.2;
+
+    private static final double SHARE_WITH_CUT_LINKS = 0.1;
 
     private final World world;
     private final SimCluster cluster;
@@ -107,7 +112,7 @@ final class HealthProbes {
     Optional<Violation> runOutage(Stepper stepper) {
         Randomness random = world.seed().stream("swarm: outage");
         if (!random.chance(SHARE_WITH_OUTAGE)) {
-            return Optional.empty();
+            return random.chance(SHARE_WITH_CUT_LINKS) ? runWithCutLinks(stepper, random) : Optional.empty();
         }
         cluster.stopLiars();
         injector.mendLinks();
@@ -118,6 +123,27 @@ final class HealthProbes {
             correct.stream().limit(count).forEach(replica -> crash(replica, random.chance(0.5)));
             stepper.runUntil(world.now() + checker.toleranceNanos() + 2 * PERIOD_NANOS, () -> false);
             return settle(stepper);
+        });
+    }
+
+    /** One replica keeps all its links. So many peers lose their other links that the cluster needs this hub. */
+    private Optional<Violation> runWithCutLinks(Stepper stepper, Randomness random) {
+        ClusterConfig config = cluster.config();
+        int spare = config.n() - config.protocol().quorum(config.n());
+        if (spare == 0 || !config.versions().has(Versions.Feature.REPORTED_LINKS)) {
+            return Optional.empty();
+        }
+        cluster.stopLiars();
+        injector.mendLinks();
+        return settle(stepper).or(() -> {
+            SimReplica hub = random.shuffled(cluster.correctReplicas()).get(0);
+            List<Peer> peers = random.shuffled(new Places(config)
+                    .all().stream().filter(peer -> !peer.equals(hub.peer())).toList());
+            world.note(Situation.ONLY_ONE_HEARS_ALL, hub.id(), "alone hears all others from now on");
+            peers.subList(0, spare)
+                    .forEach(deaf -> peers.forEach(other -> world.network().cut(other, deaf)));
+            stepper.runUntil(world.now() + checker.toleranceNanos() * 3 / 2, () -> false);
+            return report(hub).flatMap(HealthChecker::tooGoodForHub);
         });
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Ordinary seeds that reach cross-checks, budgets, and a removal while away. */
+/** Ordinary seeds that reach cross-checks, budgets, cut links, and a removal while away. */
 final class DriverRunsTest {
     @ParameterizedTest
     @CsvSource({
@@ -17,6 +17,7 @@ final class DriverRunsTest {
         "PBFT, false, 1698, MISMATCHED_PEER_IGNORED FALSE_CHECKSUMS",
         "MINBFT, false, 31, USIG_BUDGET_SPENT",
         "PBFT, false, 100, CALL_OVER_BUDGET WRAPPED_MAP_RESTORED",
+        "MINBFT, false, 142, ONLY_ONE_HEARS_ALL",
         "PBFT, true, 110, REMOVED_WHILE_AWAY"
     })
     void aSeedHoldsAndReachesItsSituations(Protocol protocol, boolean changes, long seed, String situations) {

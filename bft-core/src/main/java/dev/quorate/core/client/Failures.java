@@ -48,6 +48,16 @@ public final class Failures {
         return failure;
     }
 
+    /** The client's thread has not responded for a timeout. The stack trace of {@code where} is that thread's. */
+    public static InvocationException blocked(Throwable where) {
+        InvocationException failure = new InvocationException(
+                Reason.TIMEOUT,
+                "the clients' thread is blocked, and the cause shows where. The call may have been executed, or may yet be."
+                        + " Give a callback that waits a thread of its own, with thenApplyAsync");
+        failure.initCause(where);
+        return failure;
+    }
+
     /** The cluster goes on without this client. */
     public static InvocationException notAdmitted() {
         return new InvocationException(

@@ -3,7 +3,7 @@ package dev.quorate.core.driver;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.storage.DiskUse;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 
 /** Looks after a replica's store and USIG even while nothing is written: stops the replica if one is gone, and warns if room is short. Thread-safe. */
@@ -12,7 +12,9 @@ public final class DiskMonitor {
     private final ReplicaLifecycle lifecycle;
     private final Host host;
     private final UsigSteps usig;
-    private final AtomicBoolean isInspecting = new AtomicBoolean();
+    /** When the inspection that is under way was asked for; null if there is none. */
+    private final AtomicReference<Long> askedNanos = new AtomicReference<>();
+
     private volatile Optional<DiskUse> use = Optional.empty();
 
     /** The least free room of which it has warned. */
@@ -28,13 +30,19 @@ public final class DiskMonitor {
     /** Begins an inspection, unless one is under way. {@link ReplicaDriver#tick} does this every few seconds. */
     public void inspect() {
         usig.inspect();
-        if (isInspecting.compareAndSet(false, true)) {
+        if (askedNanos.compareAndSet(null, host.nanoTime())) {
             host.run(Job.INSPECT_STORE, () -> {
                 use = lifecycle.inspectStore();
                 use.ifPresent(this::warnIfLow);
-                return () -> isInspecting.set(false);
+                return () -> askedNanos.set(null);
             });
         }
+    }
+
+    /** How long the present inspection has taken. It waits behind reads of the map, so it shows when their lane hangs. */
+    long waitingNanos() {
+        Long asked = askedNanos.get();
+        return asked == null ? 0 : host.nanoTime() - asked;
     }
 
     /** Warns again whenever the room has halved, or has been ample in between. */

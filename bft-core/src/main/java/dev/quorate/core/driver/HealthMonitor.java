@@ -25,6 +25,7 @@ public final class HealthMonitor {
     private final LongSupplier clock;
     private final BooleanSupplier isRunning;
     private final ServiceSteps service;
+    private final DiskMonitor disk;
     private final LongSupplier usigOverdueNanos;
 
     /** Null while the replica recovers, which may take any time. */
@@ -40,6 +41,7 @@ public final class HealthMonitor {
             LongSupplier clock,
             BooleanSupplier isRunning,
             ServiceSteps service,
+            DiskMonitor disk,
             LongSupplier usigOverdueNanos,
             Logger log) {
         this.log = log;
@@ -47,6 +49,7 @@ public final class HealthMonitor {
         this.clock = clock;
         this.isRunning = isRunning;
         this.service = service;
+        this.disk = disk;
         this.usigOverdueNanos = usigOverdueNanos;
     }
 
@@ -70,7 +73,7 @@ public final class HealthMonitor {
         }
         // Without its USIG a replica cannot vote, so that counts like a thread that is blocked.
         long blockedNanos = Math.max(clock.getAsLong() - last.at(), usigOverdueNanos.getAsLong());
-        return last.healthAt(last.at() + blockedNanos, service.busyNanos());
+        return last.healthAt(last.at() + blockedNanos, Math.max(service.busyNanos(), disk.waitingNanos()));
     }
 
     /** The call in which the service has been for longer than the grace period, if there is one. */
@@ -87,6 +90,15 @@ public final class HealthMonitor {
         return last == null || last.isStale(clock.getAsLong()) || !isRunning.getAsBoolean()
                 ? List.of()
                 : last.workingPeersIn(config);
+    }
+
+    /** See {@link dev.quorate.core.ReplicaStatus.Details#linkedPeers}. */
+    int linkedPeers(ClusterConfig config, Network.Figures figures) {
+        List<ReplicaId> peers = workingPeers(config).stream()
+                .filter(peer -> figures.connectedReplicas().contains(peer)
+                        && !figures.faulty().contains(peer))
+                .toList();
+        return peers.isEmpty() ? 0 : verdict.linksIn(config).largestGroup(peers);
     }
 
     /** Logs a change of health. Not from the rounds, which may be what is blocked. */
@@ -119,6 +131,11 @@ public final class HealthMonitor {
         if (last.isStale(now)) {
             return "its thread has not responded for " + TimeUnit.NANOSECONDS.toSeconds(now - last.at())
                     + " s. Check this machine's disk";
+        }
+        if (service.busyNanos() <= last.grace()) {
+            return "the thread that reads its map for peers and proofs has not responded for "
+                    + TimeUnit.NANOSECONDS.toSeconds(disk.waitingNanos())
+                    + " s. Check this machine's disk, and take a thread dump to see whether the service's mayProve waits";
         }
         Optional<NamedCall> call = service.runningCall();
         return "its service has been in one step for " + TimeUnit.NANOSECONDS.toSeconds(service.busyNanos()) + " s"

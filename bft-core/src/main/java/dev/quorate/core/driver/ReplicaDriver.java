@@ -60,6 +60,7 @@ public final class ReplicaDriver {
                 host::nanoTime,
                 this::isRunning,
                 service,
+                disk,
                 usig::overdueNanos,
                 host.log(HealthMonitor.class));
     }

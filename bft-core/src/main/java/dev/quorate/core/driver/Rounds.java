@@ -1,7 +1,9 @@
 package dev.quorate.core.driver;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
@@ -79,7 +81,8 @@ public final class Rounds {
         this.host = driver.host();
         this.epoch = driver.lifecycle().current();
         this.protocol = epoch.core().protocol();
-        this.checks = new CrossChecks(epoch.membership().config(), epoch.core(), host.log(CrossChecks.class));
+        this.checks = new CrossChecks(
+                epoch.membership().config(), epoch.core(), driver.health(), host.log(CrossChecks.class));
         this.lastStatus = protocol.status();
         this.roundNanos = host.nanoTime();
         this.lastStatusNanos = roundNanos;
@@ -187,7 +190,16 @@ public final class Rounds {
                 driver.health().health(),
                 driver.health().workingPeers(epoch.membership().config()),
                 checks.trouble().or(driver.health()::hang).or(protocol::trouble),
-                ReplicaStatus.Details.NONE.withJavaVersion(Runtime.version().feature()));
+                details(figures));
+    }
+
+    private ReplicaStatus.Details details(Network.Figures figures) {
+        ClusterConfig config = epoch.membership().config();
+        ReplicaStatus.Details details =
+                ReplicaStatus.Details.NONE.withJavaVersion(Runtime.version().feature());
+        return config.versions().has(Versions.Feature.REPORTED_LINKS)
+                ? details.withLinkedPeers(driver.health().linkedPeers(config, figures))
+                : details;
     }
 
     /** The protocol has reported something. */
@@ -287,6 +299,7 @@ public final class Rounds {
             source.answer(core.sealer().seal(inspection).frame());
         } else if (message.message() instanceof CrossCheck check) {
             checks.onReceived(check, protocol.status().stable());
+            driver.health().judge().linksReported(check, roundNanos);
         } else if (!(source.peer() instanceof Peer.OfReplica peer)) {
             handle(new Event.Received(message));
         } else if (checks.listensTo(peer.id())) {

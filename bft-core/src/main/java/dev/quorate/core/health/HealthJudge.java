@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.Rejoin;
@@ -12,7 +13,9 @@ import dev.quorate.core.smr.ProtocolStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Judges a replica from its progress and from the STATUS messages that its peers send anyway. It outlives epochs, so that the end
@@ -40,12 +43,26 @@ public final class HealthJudge {
      *
      * @param config of the epoch in which it was made
      * @param workingPeers see {@link dev.quorate.core.ReplicaStatus#workingPeers}
+     * @param heardByPeers whom each peer says that it hears, all by their numbers
      * @param since when {@code health} began
      * @param at when it was made
      * @param grace the grace period
      */
     public record Verdict(
-            ClusterConfig config, ReplicaHealth health, List<ReplicaId> workingPeers, long since, long at, long grace) {
+            ClusterConfig config,
+            ReplicaHealth health,
+            List<ReplicaId> workingPeers,
+            Map<Integer, Set<Integer>> heardByPeers,
+            long since,
+            long at,
+            long grace) {
+        /** The links between the peers, by their ids in an epoch. A peer that has not reported its links has none. */
+        public Links linksIn(ClusterConfig other) {
+            return new Links((peer, heard) -> heardByPeers
+                    .getOrDefault(other.replica(peer).number(), Set.of())
+                    .contains(other.replica(heard).number()));
+        }
+
         /** The working peers by their ids in another epoch. A verdict outlasts its epoch by a moment, and ids may change then. */
         public List<ReplicaId> workingPeersIn(ClusterConfig other) {
             return workingPeers.stream()
@@ -78,6 +95,11 @@ public final class HealthJudge {
     private final Map<Integer, Peer> peers = new TreeMap<>();
     /** Until when a replica counts as rejoining, by its number. It repeats its REJOIN in each status interval. */
     private final Map<Integer, Long> rejoiningUntil = new TreeMap<>();
+
+    /** The last report of each peer, by its number. */
+    private final Map<Integer, LinkReport> linkReports = new TreeMap<>();
+
+    private record LinkReport(Set<Integer> heard, long until) {}
 
     private ClusterConfig config;
     private long grace;
@@ -128,8 +150,18 @@ public final class HealthJudge {
         peer.pace.update(position, executed, now, grace);
     }
 
+    /** A peer has said whom it does not hear. That does not show that the peer itself works. */
+    public void linksReported(CrossCheck check, long now) {
+        Set<Integer> heard = config.replicas().stream()
+                .filter(replica -> !check.unheard().contains(replica.id().value()))
+                .map(ClusterConfig.ReplicaInfo::number)
+                .collect(Collectors.toUnmodifiableSet());
+        linkReports.put(config.replica(check.replica()).number(), new LinkReport(heard, now + grace));
+    }
+
     /** There is a new connection to a peer. */
     public void connected(ReplicaId id) {
+        linkReports.remove(config.replica(id).number());
         Peer peer = peers.get(config.replica(id).number());
         if (peer != null) {
             peer.hasReported = false;
@@ -148,6 +180,7 @@ public final class HealthJudge {
     public Verdict judge(ProtocolStatus status, boolean hasDiverged, long now) {
         peers.values().removeIf(peer -> now - peer.heardUntil > 0);
         rejoiningUntil.values().removeIf(until -> now - until > 0);
+        linkReports.values().removeIf(report -> now - report.until() > 0);
         if (status.executed().value() > executed || !status.hasOrderable()) {
             progressAt = now;
         }
@@ -158,7 +191,9 @@ public final class HealthJudge {
             health = found;
             healthSince = now;
         }
-        return new Verdict(config, health, workingPeers(), healthSince, now, grace);
+        Map<Integer, Set<Integer>> heardByPeers = new TreeMap<>();
+        linkReports.forEach((number, report) -> heardByPeers.put(number, report.heard()));
+        return new Verdict(config, health, workingPeers(), heardByPeers, healthSince, now, grace);
     }
 
     private ReplicaHealth find(ProtocolStatus status, boolean hasDiverged, long now) {

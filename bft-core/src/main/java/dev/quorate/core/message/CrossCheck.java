@@ -1,5 +1,6 @@
 package dev.quorate.core.message;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import java.util.List;
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
  * @param batches one checksum for each position
  * @param differing the first position at which the sender has seen the receiver differ; 0 if there is none
  * @param calls one checksum for each of the first calls at that position
- * @param writes the same for the first writes there
+ * @param writes one checksum for each of the first writes at that position
+ * @param unheard from level 4 on, the ids of the peers that do not work as far as the sender can tell
  */
 public record CrossCheck(
         ReplicaId replica,
@@ -23,7 +25,8 @@ public record CrossCheck(
         List<Integer> batches,
         SequenceNumber differing,
         List<Integer> calls,
-        List<Integer> writes)
+        List<Integer> writes,
+        List<Integer> unheard)
         implements ReplicaMessage {
     /** The length of the longest list. */
     public static final int MAX_NUMBERS = 1024;
@@ -31,11 +34,12 @@ public record CrossCheck(
     /** So many fit into the smallest frame, which nothing overtakes. */
     public static final int MAX_DECLARATIONS = 256;
 
-    /** Four lists, whose numbers take up to five bytes. */
-    public static final int MAX_BYTES = 4 * 5 * MAX_NUMBERS;
+    /** Four lists, whose numbers take up to five bytes, and a byte for each replica. */
+    public static final int MAX_BYTES = 4 * 5 * MAX_NUMBERS + ClusterConfig.MAX_REPLICAS;
 
     public CrossCheck {
         if (declarations.size() % 2 != 0
+                || unheard.size() > ClusterConfig.MAX_REPLICAS
                 || Stream.of(declarations, batches, calls, writes).anyMatch(list -> list.size() > MAX_NUMBERS)) {
             throw new IllegalArgumentException("too many checksums, or a name without a text");
         }
@@ -43,6 +47,7 @@ public record CrossCheck(
         batches = List.copyOf(batches);
         calls = List.copyOf(calls);
         writes = List.copyOf(writes);
+        unheard = List.copyOf(unheard);
     }
 
     @Override

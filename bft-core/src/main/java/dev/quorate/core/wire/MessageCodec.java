@@ -359,7 +359,8 @@ final class MessageCodec {
                 wire.getBatchesList(),
                 new SequenceNumber(number(wire.getDiffering())),
                 wire.getCallsList(),
-                wire.getWritesList());
+                wire.getWritesList(),
+                wire.getUnheardList());
     }
 
     private static Inspect inspect(int sender, Wire.Inspect wire) {

@@ -268,6 +268,7 @@ final class PayloadWriter {
                 .setDiffering(check.differing().value())
                 .addAllCalls(check.calls())
                 .addAllWrites(check.writes())
+                .addAllUnheard(check.unheard())
                 .build();
     }
 

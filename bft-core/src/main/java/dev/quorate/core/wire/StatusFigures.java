@@ -52,6 +52,7 @@ final class StatusFigures {
     private static final long TROUBLE_CLIENT = 20;
     private static final long TROUBLE_IS_FAST_READ = 21;
     private static final long JAVA_VERSION = 22;
+    private static final long LINKED_PEERS = 23;
 
     /** The first of 32 keys for the trouble's method or name, each with eight ASCII characters. Zeros fill the last. */
     private static final long TROUBLE_TEXT = 32;
@@ -99,6 +100,7 @@ final class StatusFigures {
         if (status.details().javaVersion() > 0) {
             add(pairs, JAVA_VERSION, status.details().javaVersion());
         }
+        status.details().linkedPeers().ifPresent(peers -> add(pairs, LINKED_PEERS, peers));
         return pairs;
     }
 
@@ -157,7 +159,13 @@ final class StatusFigures {
                         .filter(kind -> kind.code() == figures.values.getOrDefault(TROUBLE, 0L))
                         .findFirst()
                         .map(figures::trouble),
-                ReplicaStatus.Details.NONE.withJavaVersion(small(figures.values.getOrDefault(JAVA_VERSION, 0L))));
+                figures.details());
+    }
+
+    private ReplicaStatus.Details details() {
+        ReplicaStatus.Details details =
+                ReplicaStatus.Details.NONE.withJavaVersion(small(values.getOrDefault(JAVA_VERSION, 0L)));
+        return values.containsKey(LINKED_PEERS) ? details.withLinkedPeers(small(number(LINKED_PEERS))) : details;
     }
 
     private Trouble trouble(Trouble.Kind kind) {

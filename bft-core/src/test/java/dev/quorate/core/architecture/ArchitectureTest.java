@@ -196,6 +196,7 @@ class ArchitectureTest {
     private static final Map<String, String> KNOWN_BELOW = Map.ofEntries(
             Map.entry("Backup -> backup.BackupReader", "a backup is verified without a runtime"),
             Map.entry("Backup -> backup.Trust", "against a configuration or a fingerprint"),
+            Map.entry("ClusterHealth -> health.Links", "an observer judges links as a replica does"),
             Map.entry("Restore -> backup.BackupSet", "a restore merges backups"),
             Map.entry("Restore -> backup.Trust", "which it verifies"),
             Map.entry("Restore -> backup.Seeding", "and fills stores"),

@@ -49,7 +49,8 @@ final class CrossCheckLies implements Behaviour {
                 checksums(random),
                 first.plus(random.below(2)),
                 checksums(random),
-                checksums(random));
+                checksums(random),
+                List.of(heard.get().replica().value(), -1));
         return adversary.toOthers(adversary.sealerAs(name.value()).seal(lie));
     }
 

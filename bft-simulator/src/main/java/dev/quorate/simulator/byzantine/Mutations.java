@@ -126,7 +126,14 @@ final class Mutations {
             return new FetchLog(sender, f.of(), f.from());
         } else if (message instanceof CrossCheck c) {
             return new CrossCheck(
-                    sender, c.declarations(), c.first(), c.batches(), c.differing(), c.calls(), c.writes());
+                    sender,
+                    c.declarations(),
+                    c.first(),
+                    c.batches(),
+                    c.differing(),
+                    c.calls(),
+                    c.writes(),
+                    c.unheard());
         }
         throw new IllegalArgumentException("no rule for " + message.type());
     }

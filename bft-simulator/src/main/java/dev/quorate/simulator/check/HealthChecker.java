@@ -129,6 +129,13 @@ public final class HealthChecker {
                         "says that " + peer + " works, which has been silent or rejoining beyond the grace period"));
     }
 
+    /** A violation if a replica may stop although no quorum of its peers has heard each other for longer than the grace period. */
+    public static Optional<Violation> tooGoodForHub(Report report) {
+        return ClusterHealth.mayStop(report.config(), report.status())
+                ? Optional.of(report.violated("may stop, but no quorum of its peers hears each other"))
+                : Optional.empty();
+    }
+
     /**
      * A violation if the report of a settled cluster is worse than the truth.
      *

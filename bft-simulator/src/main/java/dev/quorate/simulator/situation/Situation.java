@@ -121,6 +121,7 @@ public enum Situation {
     EPOCH_ENDS_IN_VIEW_CHANGE("replica ends an epoch during a view change"),
     EPOCHS_APART("replica is two changes behind another one"),
     REPLICA_REMOVED("replica was removed"),
+    ONLY_ONE_HEARS_ALL("links are cut, so that only one replica hears all others"),
     REMOVED_WHILE_AWAY("replica learns that it was removed while it was away"),
     KEY_REFUSED("replica stops because its peers no longer know its key"),
 

@@ -12,8 +12,10 @@ import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.StatusProbe;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "may-stop",
         description = {
             "Tell whether the cluster keeps working if a replica stops now.",
-            "The exit code is 0 if a quorum of the other replicas is ready, and 1 if not. The answer reserves nothing: stop"
+            "The exit code is 0 if a quorum of the other replicas is ready and hears each other, and 1 if not. The answer reserves nothing: stop"
                     + " one replica at a time, and ask again before the next."
         })
 public final class MayStopCommand implements Callable<Integer> {
@@ -40,7 +42,7 @@ public final class MayStopCommand implements Callable<Integer> {
     private int number;
 
     @Option(
-            names = "--timeout",
+            names = {"--timeout", "--wait"},
             paramLabel = "SECONDS",
             defaultValue = "5",
             converter = Seconds.class,
@@ -70,12 +72,16 @@ public final class MayStopCommand implements Callable<Integer> {
         if (config.n() <= health.quorum()) {
             return "a cluster of " + config.n() + " needs all its replicas";
         }
-        return health.quorum() + " others have to be ready, but "
-                + config.replicas().stream()
-                        .filter(other -> other.number() != number)
-                        .filter(other -> !health.health(other.id()).isReady() || health.isFaulty(other.id()))
-                        .map(other -> problem(other, health))
-                        .collect(Collectors.joining(", "));
+        Stream<String> replicas = config.replicas().stream()
+                .filter(other -> other.number() != number)
+                .filter(other -> !health.health(other.id()).isReady() || health.isFaulty(other.id()))
+                .map(other -> problem(other, health));
+        List<String> links = health.missingLinks().stream()
+                .filter(link -> !link.one().equals(id(config)) && !link.other().equals(id(config)))
+                .map(health::describe)
+                .toList();
+        return health.quorum() + " others have to be ready" + (links.isEmpty() ? "" : " and hear each other") + ", but "
+                + Stream.concat(replicas, links.stream()).collect(Collectors.joining(", "));
     }
 
     private static String problem(ReplicaInfo replica, ClusterHealth health) {

@@ -53,7 +53,7 @@ public final class StatusCommand implements Callable<Integer> {
     private ClientKey key;
 
     @Option(
-            names = "--timeout",
+            names = {"--timeout", "--wait"},
             paramLabel = "SECONDS",
             defaultValue = "5",
             converter = Seconds.class,
@@ -62,7 +62,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Option(
             names = "--healthy",
-            description = "Wait until all replicas are ready and none is faulty, and fail otherwise.")
+            description = "Wait until all replicas are ready, hear each other, and none is faulty, and fail otherwise.")
     private boolean mustBeHealthy;
 
     @Override

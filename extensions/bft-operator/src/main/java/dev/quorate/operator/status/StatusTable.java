@@ -75,6 +75,8 @@ final class StatusTable {
         answers.forEach((id, status) -> status.trouble()
                 .ifPresent(trouble ->
                         lines.add("replica " + number(config, id) + ": " + trouble + ". " + Trouble.ADVICE)));
+        health.missingLinks()
+                .forEach(link -> lines.add(health.describe(link) + ": check their firewalls and their logs"));
         mixedJava(config, answers).ifPresent(lines::add);
         lines.addAll(accusations(config, answers));
         return lines;
