@@ -67,7 +67,11 @@ final class Acceleration {
 
     private Optional<SignatureScheme> scheme() {
         if (uses.get() < USES_BEFORE_LOADING && uses.incrementAndGet() == USES_BEFORE_LOADING) {
-            background.execute(() -> loaded = accelerator.load());
+            try {
+                background.execute(() -> loaded = accelerator.load());
+            } catch (OutOfMemoryError e) {
+                uses.set(0); // The process has no thread to spare now.
+            }
         }
         return loaded;
     }

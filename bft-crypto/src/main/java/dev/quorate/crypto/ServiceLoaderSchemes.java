@@ -18,7 +18,9 @@ final class ServiceLoaderSchemes {
         StringBuilder known = new StringBuilder(Ed25519Bc.NAME);
         for (SignatureScheme scheme : (Iterable<SignatureScheme>) Plugins.of(SignatureScheme.class)::iterator) {
             if (scheme.name().equals(name)) {
-                FOUND.put(name, scheme);
+                if (scheme.getClass().getClassLoader() == SignatureScheme.class.getClassLoader()) {
+                    FOUND.put(name, scheme); // Another loader may be that of an application that is removed later.
+                }
                 return scheme;
             }
             known.append(", ").append(scheme.name());

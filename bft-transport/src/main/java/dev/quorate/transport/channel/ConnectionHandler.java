@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.service.LogText;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.TransportLimits.ChannelLimits;
@@ -149,7 +150,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             LOG.debug("The connection to {} broke: {}", connection, reason.getMessage());
         } else {
             rejections.log(
-                    LOG.atWarn().setCause(cause),
+                    LOG.atWarn().setCause(LogText.of(cause)),
                     connection.peer(),
                     "closes the connection to {} after an unexpected failure",
                     connection);

@@ -3,6 +3,7 @@ package dev.quorate.transport.channel;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.transport.thread.EventLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -223,14 +224,19 @@ public final class Dialer {
                 })
                 .connect(address);
         channel = connecting.channel();
-        Channels.ignore(connecting.addListener(done -> {
-            if (done.isSuccess()) {
+        whenDone(connecting, () -> {
+            if (connecting.isSuccess()) {
                 saidUnreachable = false;
-                Channels.ignore(channel.closeFuture().addListener(end -> lost()));
+                whenDone(channel.closeFuture(), this::lost);
             } else {
-                retry(done.cause());
+                retry(connecting.cause());
             }
-        }));
+        });
+    }
+
+    private void whenDone(ChannelFuture future, Runnable step) {
+        Runnable watched = EventLoops.watched(loop, step);
+        Channels.ignore(future.addListener(done -> watched.run()));
     }
 
     private final class Outcome implements HandshakeOutcome {

@@ -11,6 +11,8 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLHandshakeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,10 @@ import org.slf4j.LoggerFactory;
  */
 final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeHandler.class);
+
+    /** Java throws the same type of exception for a peer that stops in the middle. */
+    private static final Pattern INCOMPATIBLE =
+            Pattern.compile("handshake_failure|protocol_version|No (appropriate|available|supported|negotiable)");
 
     private final ChannelSetup setup;
     private final Optional<Peer> dialled;
@@ -179,12 +185,23 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             refuse(ctx, RejectionReason.UNKNOWN_SENDER, unknownKey());
         } else if (cause instanceof NotSslRecordException) {
             refuse(ctx, RejectionReason.MALFORMED, "it does not speak TLS");
+        } else if (isIncompatible(cause)) {
+            refuse(
+                    ctx,
+                    RejectionReason.MALFORMED,
+                    "the TLS handshake has failed: the Java of both sides must allow TLS 1.3 with"
+                            + " Ed25519, so check jdk.tls.disabledAlgorithms and the jdk.tls system properties");
         } else {
             // The peer went away in the middle, as one does that is stopped or killed.
             ended = true;
             LOG.debug("No TLS with {}", ctx.channel().remoteAddress(), cause);
             Channels.close(ctx.channel());
         }
+    }
+
+    private static boolean isIncompatible(Throwable cause) {
+        return cause instanceof SSLHandshakeException
+                && INCOMPATIBLE.matcher(String.valueOf(cause.getMessage())).find();
     }
 
     private String unknownKey() {
@@ -219,6 +236,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (hasCause(cause, Error.class)) {
+            setup.rejections()
+                    .log(LOG.atWarn().setCause(cause), setup.self(), "gives up a handshake after an error of Java");
+        }
         // Failed handshakes are reported as events as well; whatever else there is is no more than a broken connection.
         LOG.debug("Handshake with {} failed", ctx.channel().remoteAddress(), cause);
         Channels.close(ctx.channel());

@@ -3,6 +3,7 @@ package dev.quorate.transport.channel;
 import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.transport.thread.IoThreads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -18,9 +19,11 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Accepts connections. Those whose peer is not known yet are bounded: one more than that pushes out the oldest, so that
@@ -32,6 +35,7 @@ public final class Listener {
 
     private final Channel server;
     private volatile ChannelSetup setup;
+    private volatile boolean isClosed;
     /** In the order of their arrival. Guarded by itself. */
     private final Set<Channel> unauthenticated = new LinkedHashSet<>();
     /** Guarded by the set. */
@@ -40,7 +44,8 @@ public final class Listener {
     /** Listens; throws {@link IOException} that says where it cannot. */
     public Listener(EventLoopGroup loops, ChannelSetup setup, ReplicaInfo self) throws IOException {
         this.setup = setup;
-        ChannelFuture bound = new ServerBootstrap()
+
+        ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loops)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
@@ -50,9 +55,8 @@ public final class Listener {
                     protected void initChannel(Channel channel) {
                         accept(channel);
                     }
-                })
-                .bind(localAddress(self))
-                .awaitUninterruptibly();
+                });
+        ChannelFuture bound = IoThreads.bind(bootstrap, localAddress(self));
         if (!bound.isSuccess()) {
             throw new IOException(
                     self.id() + " cannot listen at " + Address.of(self) + ": "
@@ -72,11 +76,12 @@ public final class Listener {
         }
         if (Resolver.isAddress(self.host())) {
             InetAddress address = InetAddress.getByName(self.host());
-            if (NetworkInterface.getByInetAddress(address) != null) {
+            if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
                 return new InetSocketAddress(address, self.port());
             }
         }
-        LOG.info("{} is not an address of this machine: {} listens at all of them", self.host(), self.id());
+        LOG.atLevel(Resolver.isAddress(self.host()) ? Level.WARN : Level.INFO)
+                .log("{} is not an address of this machine: {} listens at all of them", self.host(), self.id());
         return new InetSocketAddress(self.port());
     }
 
@@ -151,8 +156,16 @@ public final class Listener {
         server.config().setAutoRead(true);
     }
 
+    /** Present if Netty has closed the socket by itself, as it does after an {@link Error} in accepting. */
+    public Optional<Throwable> failure() {
+        return server.isOpen() || isClosed
+                ? Optional.empty()
+                : Optional.of(new IOException("the listening socket has failed"));
+    }
+
     /** Stops listening, and does what {@link #pause} does. Returns at once. */
     public void close() {
+        isClosed = true;
         pause();
         Channels.ignore(server.close());
     }

@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.service.LogText;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import java.util.Collections;
@@ -63,7 +64,11 @@ public final class Rejections {
         try {
             validation = validator.get();
         } catch (Throwable e) {
-            log(LOG.atError().setCause(e), from, "drops a message of {}, whose validation failed unexpectedly", from);
+            log(
+                    LOG.atError().setCause(LogText.of(e)),
+                    from,
+                    "drops a message of {}, whose validation failed unexpectedly",
+                    from);
             validation = new Validation.Rejected(RejectionReason.MALFORMED, "validation failed");
         }
         if (validation instanceof Validation.Rejected refusal) {

@@ -35,11 +35,15 @@ final class Resolver {
         if (isAddress(host)) {
             return CompletableFuture.completedFuture(List.of(new InetSocketAddress(host, port)));
         }
-        return CompletableFuture.supplyAsync(
-                () -> Stream.of(platform.apply(host))
-                        .map(address -> new InetSocketAddress(address, port))
-                        .toList(),
-                Resolver::runAside);
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> Stream.of(platform.apply(host))
+                            .map(address -> new InetSocketAddress(address, port))
+                            .toList(),
+                    Resolver::runAside);
+        } catch (OutOfMemoryError e) {
+            return CompletableFuture.failedFuture(e); // The process has no thread to spare now.
+        }
     }
 
     private static void runAside(Runnable lookup) {

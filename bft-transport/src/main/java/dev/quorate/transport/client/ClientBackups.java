@@ -24,24 +24,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /** Takes the backups of one client, one at a time. They run on the caller's thread, so that a slow disk blocks no event loop. */
 final class ClientBackups implements BackupChannel {
     private final ClientId client;
     private final long session;
     private final NettySession driver;
-    private final Predicate<Runnable> onLoop;
+    private final OpenCalls calls;
 
     /** Guarded by {@link BackupAnswers#open}. */
     private long lastNumber;
 
-    /** @param onLoop has the event loop run a task, and returns false if the client is closed */
-    ClientBackups(ClientId client, long session, NettySession driver, Predicate<Runnable> onLoop) {
+    ClientBackups(ClientId client, long session, NettySession driver, OpenCalls calls) {
         this.client = client;
         this.session = session;
         this.driver = driver;
-        this.onLoop = onLoop;
+        this.calls = calls;
     }
 
     Backup take(BackupTarget target, Map<String, Bytes> serviceFiles, BackupListener listener)
@@ -63,7 +61,7 @@ final class ClientBackups implements BackupChannel {
     public SequenceNumber order(ClusterConfig config) throws InterruptedException {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         Bytes fingerprint = config.fingerprint().toBytes();
-        requireOpen(onLoop.test(() -> driver.orderBackup(fingerprint, result)));
+        var unused = calls.start(result, () -> driver.orderBackup(fingerprint, result));
         try {
             return new SequenceNumber(ByteBuffer.wrap(result.get()).getLong());
         } catch (ExecutionException e) {
@@ -78,28 +76,24 @@ final class ClientBackups implements BackupChannel {
 
     @Override
     public void send(Epoch epoch, ReplicaId to, FetchBackup fetch) {
-        boolean unused = onLoop.test(() -> driver.fetchBackup(epoch, to, fetch));
+        calls.execute(() -> driver.fetchBackup(epoch, to, fetch));
     }
 
     @Override
     public Optional<BackupPart> receive(long timeoutMillis) throws InterruptedException {
-        requireOpen(onLoop.test(() -> {}));
+        if (calls.hasEnded()) {
+            throw Failures.of(Reason.CLOSED);
+        }
         return driver.backupAnswers().take(timeoutMillis);
     }
 
     @Override
     public void onWrongAnswer(ReplicaId replica) {
-        boolean unused = onLoop.test(() -> driver.onContradicted(replica));
+        calls.execute(() -> driver.onContradicted(replica));
     }
 
     @Override
     public long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    }
-
-    private static void requireOpen(boolean isOpen) {
-        if (!isOpen) {
-            throw Failures.of(Reason.CLOSED);
-        }
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.runtime.Identities;
 import dev.quorate.transport.channel.ChannelSecurity;
 import dev.quorate.transport.channel.KeyCertificate;
+import dev.quorate.transport.channel.LogThrottle;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -21,6 +22,7 @@ final class ClientKey {
     /** Any replica can make the client look for other keys. It does so at most once in this time. */
     private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private final LogThrottle warnings = new LogThrottle();
     private final ClientId client;
     private final Function<ClusterConfig, List<Identity>> nextIdentities;
     private ClusterConfig cluster;
@@ -96,7 +98,7 @@ final class ClientKey {
                     .toList();
         } catch (RuntimeException e) {
             // The replica may be lying, and must not be able to close the client.
-            LOG.debug("{} finds no other key", client, e);
+            warnings.log(note -> LOG.warn("{} cannot read its other keys{}: {}", client, note, e.getMessage()));
         }
     }
 

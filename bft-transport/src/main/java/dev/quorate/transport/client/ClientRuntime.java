@@ -48,7 +48,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -70,6 +69,8 @@ public final class ClientRuntime implements BftClient {
     private final ClientThreads threads;
     private final EventLoop loop;
     private final NettySession session;
+    private final OpenCalls calls;
+    private final Watchdog.Client watched;
     private final ClientBackups backups;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -85,8 +86,10 @@ public final class ClientRuntime implements BftClient {
         Traffic traffic = new Traffic();
         this.threads = threads;
         this.loop = threads.next();
-        this.session = new NettySession(loop, core, rejections);
-        this.backups = new ClientBackups(core.id(), sessionId, session, this::run);
+        this.calls = new OpenCalls(loop);
+        this.session = new NettySession(loop, calls, core, rejections);
+        this.watched = new Watchdog.Client(loop, session, calls, config.limits().period(Limit.CLIENT_TIMEOUT));
+        this.backups = new ClientBackups(core.id(), sessionId, session, calls);
         ClientKey key = new ClientKey(core.id(), config, identity, nextIdentities);
         session.start(config, new ClientSides() {
             private boolean hasNewKey;
@@ -125,6 +128,7 @@ public final class ClientRuntime implements BftClient {
                                 replica -> new Dialer(loop, setup, replica, threads.dialLimit(replica), key.inTurn()));
             }
         });
+        threads.watchdog().add(watched);
     }
 
     /**
@@ -145,7 +149,7 @@ public final class ClientRuntime implements BftClient {
         ClientThreads threads = ClientThreads.acquire();
         try {
             return new ClientRuntime(config, identity, nextIdentities, limits, threads);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             threads.release();
             throw e;
         }
@@ -176,15 +180,12 @@ public final class ClientRuntime implements BftClient {
                             + maxOperationBytes + ": split it, or raise the limit");
         }
         Optional<Refusal> refusal = session.refusal();
-        if (refusal.isPresent() && isOrdered && !closed.get() && mayRefuseOnThisThread()) {
+        if (refusal.isPresent() && isOrdered && !calls.hasEnded() && mayRefuseOnThisThread()) {
             return new RefusedFuture<>(threads, refusal.get());
         }
         Bytes copy = Bytes.copyOf(operation);
         CompletableFuture<byte[]> result = new ClientFuture<>(threads);
-        if (!run(() -> invocation.accept(copy, result))) {
-            result.completeExceptionally(Failures.of(Reason.CLOSED));
-        }
-        return result;
+        return calls.start(result, () -> invocation.accept(copy, result));
     }
 
     /** Leaves a few calls to the event loop. Otherwise a handler that repeats its refused call would recurse without end. */
@@ -210,10 +211,7 @@ public final class ClientRuntime implements BftClient {
         CompletableFuture<byte[]> encoded = new CompletableFuture<>();
         CompletableFuture<StateProof> proof = new ClientFuture<>(threads);
         CompletableFuture<byte[]> unused = encoded.whenComplete((bytes, failure) -> complete(proof, bytes, failure));
-        if (!run(() -> session.prove(query, checker, encoded))) {
-            proof.completeExceptionally(Failures.of(Reason.CLOSED));
-        }
-        return proof;
+        return calls.start(proof, () -> session.prove(query, checker, encoded));
     }
 
     /** Passes a failure on as it is, without a {@code CompletionException} around it. */
@@ -248,10 +246,7 @@ public final class ClientRuntime implements BftClient {
     private CompletableFuture<MapChanges> startWatch(KeyRange range, Optional<SequenceNumber> after, Duration wait) {
         Objects.requireNonNull(range, "range");
         CompletableFuture<MapChanges> result = new ClientFuture<>(threads);
-        if (!run(() -> session.watch(range, after, wait, result, this::run))) {
-            result.completeExceptionally(Failures.of(Reason.CLOSED));
-        }
-        return result;
+        return calls.start(result, () -> session.watch(range, after, wait, result));
     }
 
     @Override
@@ -281,10 +276,7 @@ public final class ClientRuntime implements BftClient {
         Map<ReplicaId, CompletableFuture<ReplicaStatus>> answers = new LinkedHashMap<>();
         for (ReplicaInfo replica : session.cluster().replicas()) {
             CompletableFuture<ReplicaStatus> answer = new ClientFuture<>(threads);
-            if (!run(() -> session.inspect(replica.id(), answer))) {
-                answer.completeExceptionally(Failures.of(Reason.CLOSED));
-            }
-            answers.put(replica.id(), answer);
+            answers.put(replica.id(), calls.start(answer, () -> session.inspect(replica.id(), answer)));
         }
         return answers;
     }
@@ -303,10 +295,7 @@ public final class ClientRuntime implements BftClient {
                     + length + " bytes: more than maxOperationBytes, " + most);
         }
         CompletableFuture<ClusterConfig> inForce = new ClientFuture<>(threads);
-        if (!run(() -> session.change(change, inForce))) {
-            inForce.completeExceptionally(Failures.of(Reason.CLOSED));
-        }
-        return inForce;
+        return calls.start(inForce, () -> session.change(change, inForce));
     }
 
     @Override
@@ -314,34 +303,27 @@ public final class ClientRuntime implements BftClient {
         return session.contradicted();
     }
 
-    /** Has the event loop run a task; false if this client has been closed. */
-    private boolean run(Runnable task) {
-        if (closed.get()) {
-            return false;
-        }
-        try {
-            loop.execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            // Closed in this moment.
-            return false;
-        }
-    }
-
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        calls.end(Failures.of(Reason.CLOSED));
         Promise<Void> done = loop.newPromise();
-        loop.execute(() -> {
+        calls.execute(() -> {
             CompletableFuture<Void> unused = session.close().thenRun(() -> done.setSuccess(null));
         });
         if (threads.inEventLoop()) {
-            Promise<Void> unused = done.addListener(ended -> threads.release());
+            Promise<Void> unused = done.addListener(ended -> release());
         } else {
             done.awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
-            threads.release();
+            release();
         }
+    }
+
+    private void release() {
+        calls.failAll(Failures.of(Reason.CLOSED)); // None are left, unless the event loop is blocked.
+        threads.watchdog().remove(watched);
+        threads.release();
     }
 }

@@ -5,9 +5,9 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Limits;
 import dev.quorate.core.message.Handover;
 import dev.quorate.transport.channel.DialLimit;
+import dev.quorate.transport.thread.EventLoops;
 import dev.quorate.transport.thread.IoThreads;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -15,7 +15,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that all clients of a process share: they live from the first client to the last. Thread-safe.
+ * The threads that all clients of a process share: they live from the first client to the last. If they fail or are blocked,
+ * later clients get new ones. Thread-safe.
  *
  * <p>Each client belongs to one event loop, which drives its state machine and its channels: so a client needs no lock,
  * and hundreds of clients do not need hundreds of threads.
@@ -27,9 +28,10 @@ final class ClientThreads {
 
     // Guarded by the class.
     private static ClientThreads shared;
-    private static int users;
+    private int users;
 
-    private final EventLoopGroup loops;
+    private final EventLoops loops;
+    private final Watchdog watchdog;
     private final ThreadPoolExecutor helper;
     /** As many as the configurations of the clients have replicas; gone with the last client. */
     private final Map<Address, DialLimit> dialLimits = new ConcurrentHashMap<>();
@@ -42,14 +44,22 @@ final class ClientThreads {
     private ClientThreads() {
         loops = IoThreads.eventLoops("quorate-client-io", MAX_EVENT_LOOPS);
         helper = IoThreads.forHandshakes("quorate-client-helper", 1, Integer.MAX_VALUE);
+        watchdog = new Watchdog(loops);
     }
 
     /** For one more client, which has to {@link #release} them. */
     static synchronized ClientThreads acquire() {
-        if (users == 0) {
-            shared = new ClientThreads();
+        if (shared == null || !shared.watchdog.areLoopsSound()) {
+            ClientThreads made = new ClientThreads();
+            try {
+                made.watchdog.start();
+            } catch (Error e) {
+                made.release(); // The process has no thread to spare.
+                throw e;
+            }
+            shared = made;
         }
-        users++;
+        shared.users++;
         return shared;
     }
 
@@ -59,13 +69,18 @@ final class ClientThreads {
             if (--users > 0) {
                 return;
             }
-            shared = null;
+            shared = equals(shared) ? null : shared;
         }
+        watchdog.stop();
         helper.shutdown();
         var end = loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS / 2, TimeUnit.MILLISECONDS);
         if (!inEventLoop()) {
             end.awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
         }
+    }
+
+    Watchdog watchdog() {
+        return watchdog;
     }
 
     EventLoop next() {

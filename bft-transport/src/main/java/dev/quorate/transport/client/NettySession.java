@@ -28,6 +28,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.service.LogText;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
@@ -61,6 +62,7 @@ final class NettySession {
     private static final Logger LOG = LoggerFactory.getLogger(NettySession.class);
 
     private final EventLoop loop;
+    private final Executor afterCalls;
     private final ClientDriver driver;
     private final ClientId id;
     private final Rejections rejections;
@@ -96,7 +98,12 @@ final class NettySession {
     /** The failure that callers get once the client is closed; empty while it is open. */
     private Optional<InvocationException> closed = Optional.empty();
 
-    NettySession(EventLoop loop, ClientCore core, Rejections rejections) {
+    /** What has cut a step short; null if nothing has. */
+    private volatile Throwable failure;
+
+    /** @param afterCalls runs a task on the event loop, in one order with the application's calls */
+    NettySession(EventLoop loop, Executor afterCalls, ClientCore core, Rejections rejections) {
+        this.afterCalls = afterCalls;
         this.loop = loop;
         this.driver = new ClientDriver(core, new Channels());
         this.id = core.id();
@@ -180,13 +187,7 @@ final class NettySession {
         return backupAnswers;
     }
 
-    /** @param ifOpen runs a task on the event loop, unless the client is closed */
-    void watch(
-            KeyRange range,
-            Optional<SequenceNumber> after,
-            Duration wait,
-            CompletableFuture<MapChanges> result,
-            Executor ifOpen) {
+    void watch(KeyRange range, Optional<SequenceNumber> after, Duration wait, CompletableFuture<MapChanges> result) {
         if (closed.isPresent()) {
             result.completeExceptionally(closed.get());
             return;
@@ -195,7 +196,7 @@ final class NettySession {
         watches.add(ticket, result);
         handleNext(new ClientEvent.Watch(ticket, range, after, wait));
         // The caller may cancel the future, or complete it in another way.
-        CompletableFuture<MapChanges> unused = result.whenComplete((told, failure) -> ifOpen.execute(
+        CompletableFuture<MapChanges> unused = result.whenComplete((told, failure) -> afterCalls.execute(
                 () -> watches.take(ticket).ifPresent(open -> handle(new ClientEvent.CancelWatch(ticket)))));
     }
 
@@ -224,7 +225,7 @@ final class NettySession {
                 CompletableFuture<Void> unused = result.handle((value, failure) -> {
                     if (result.isCancelled()) {
                         withdrawals.incrementAndGet();
-                        loop.execute(() -> withdraw(ticket));
+                        afterCalls.execute(() -> withdraw(ticket));
                     }
                     return null;
                 });
@@ -268,7 +269,13 @@ final class NettySession {
         return disconnected;
     }
 
-    private void close(InvocationException why) {
+    /** Why the session is in an unknown state; empty if it is not. On any thread. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /** Closes the channels at once, and fails all calls. */
+    void close(InvocationException why) {
         disconnect();
         failAll(why);
     }
@@ -363,7 +370,8 @@ final class NettySession {
             unflushed.forEach(Connection::flush);
             unflushed.clear();
         } catch (Throwable e) {
-            LOG.error("{} closes after an unexpected failure", id, e);
+            failure = e; // The next lines may find no memory. Then the watchdog closes the client.
+            LOG.error("{} closes after an unexpected failure", id, LogText.of(e));
             close(Failures.broken(e));
         }
     }

@@ -2,6 +2,7 @@ package dev.quorate.transport.driver;
 
 import dev.quorate.core.driver.Host;
 import dev.quorate.core.driver.Job;
+import dev.quorate.core.service.LogText;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -92,7 +93,9 @@ final class Lanes {
         snapshots.executor.shutdown();
         mapReads.executor.shutdown();
         snapshots.interrupt();
-        service.executor.execute(() -> takeLeave(closeSnapshot));
+        if (service.executor.getPoolSize() > 0) { // Otherwise the start has failed, perhaps for lack of threads.
+            service.executor.execute(() -> takeLeave(closeSnapshot));
+        }
         service.executor.shutdown();
     }
 
@@ -104,7 +107,7 @@ final class Lanes {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.warn("The service could not close its snapshot", e);
+            LOG.warn("The service could not close its snapshot", LogText.of(e));
         }
     }
 

@@ -19,6 +19,7 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.UsigMeter;
+import dev.quorate.core.service.LogText;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.storage.Durability;
@@ -118,7 +119,7 @@ public final class NettyReplica implements ControlledReplica {
                 lifecycle.current().membership(),
                 () -> lifecycle.current().core().protocol().status().primary());
         channels = new ReplicaChannels(name);
-        workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors());
+        workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors(), this::onThreadFailed);
         lanes = new Lanes(name, this::onFailed);
         driver = new ReplicaDriver(lifecycle, new Machine(), reports.observer());
         loop = new ReplicaLoop(driver, new Waiter());
@@ -130,25 +131,33 @@ public final class NettyReplica implements ControlledReplica {
     /** See {@link Replica.Builder#start()}. */
     public static NettyReplica start(
             ReplicaSetup setup, Platform platform, Function<ClusterConfig, TransportLimits> limits) throws IOException {
-        NettyReplica replica = new NettyReplica(setup, ReplicaLifecycle.open(setup, platform), limits);
+        ReplicaLifecycle lifecycle = ReplicaLifecycle.open(setup, platform);
+        Runnable undo = lifecycle::close;
         try {
-            replica.driver.connect();
-        } catch (IOException | RuntimeException e) {
-            replica.release();
+            NettyReplica replica = new NettyReplica(setup, lifecycle, limits);
+            undo = replica::release;
+            replica.startThreads();
+            return replica;
+        } catch (IOException | RuntimeException | Error e) {
+            undo.run(); // Otherwise the store would stay locked against the application's next attempt.
             throw e;
         }
+    }
 
-        replica.reports.start();
-        replica.lanes.start();
-        replica.tick();
-        replica.ticker.start();
-        replica.thread.start();
-        return replica;
+    private void startThreads() throws IOException {
+        workers.start();
+        driver.connect();
+        lanes.start();
+        reports.start();
+        tick();
+        ticker.start();
+        thread.start();
     }
 
     /** Not on an event loop, which may be what waits for a disk that hangs. */
     private void tick() {
         try {
+            channels.failure().ifPresent(this::onThreadFailed);
             driver.tick();
         } catch (RuntimeException | Error e) {
             fail("an unexpected failure", e);
@@ -227,7 +236,7 @@ public final class NettyReplica implements ControlledReplica {
 
         @Override
         public void halted(String reason) {
-            LOG.error("{} stops, since its state is wrong: {}", id(), reason);
+            LOG.error("{} stops, since its state is wrong: {}", id(), LogText.of(reason));
             files.halted(reason);
             endCause.set(new Cause.Halted(new HaltException(reason)));
         }
@@ -264,8 +273,11 @@ public final class NettyReplica implements ControlledReplica {
             }
         } catch (Throwable e) {
             // A stopped replica is safe; one that goes on after a step that was cut short may not be.
-            LOG.error("{} stops after an unexpected failure", id(), e);
-            failure.complete(e);
+            try {
+                LOG.error("{} stops after an unexpected failure", id(), LogText.of(e));
+            } finally {
+                failure.complete(e);
+            }
         } finally {
             advanceTo(State.STOPPED);
             lanes.stop(driver.service()::closeSnapshot);
@@ -290,8 +302,22 @@ public final class NettyReplica implements ControlledReplica {
         return lifecycle.durability().orElse(Durability.MEMORY) != Durability.MEMORY;
     }
 
+    private void onThreadFailed(Throwable cause) {
+        if (driver.isRunning()) {
+            fail("one of its threads has failed", cause);
+        }
+    }
+
     /** On any thread. */
     private void onFailed(Job job, Throwable cause) {
+        try {
+            explainAndEnd(job, cause);
+        } catch (Error e) {
+            end(cause); // There may be no memory for an explanation.
+        }
+    }
+
+    private void explainAndEnd(Job job, Throwable cause) {
         boolean isExplained = cause instanceof IOException || cause instanceof ConfigException;
         if (job == Job.ENTER_EPOCH) {
             endCause.compareAndSet(null, new Cause.CannotEnterEpoch());
@@ -302,10 +328,14 @@ public final class NettyReplica implements ControlledReplica {
             LOG.error("{} stops, because its USIG has failed: {}", id(), cause.getMessage());
             end(cause);
         } else if (job == Job.ENTER_EPOCH && isExplained) {
-            LOG.error("{} cannot enter the next epoch: {}. Correct that, and restart it", id(), cause.getMessage());
+            LOG.error(
+                    "{} cannot enter the next epoch: {}. Correct that, and restart it",
+                    id(),
+                    LogText.of(cause.getMessage()));
             end(cause);
         } else {
             if (job == Job.CALL && cause instanceof Error) {
+                boolean ignored = Thread.interrupted(); // If the service has left this flag, no file could be written.
                 files.halted("its service threw " + cause.getClass().getName()
                         + driver.service()
                                 .runningCall()
@@ -318,14 +348,18 @@ public final class NettyReplica implements ControlledReplica {
 
     /** Stops the replica because of a failure. On any thread. */
     private void fail(String what, Throwable cause) {
-        if (cause instanceof StoreException || cause instanceof ConfigException) {
-            LOG.error("{} stops: {}", id(), cause.getMessage());
-        } else {
-            LOG.error("{} stops: {}", id(), what, cause);
+        try {
+            if (cause instanceof StoreException || cause instanceof ConfigException) {
+                LOG.error("{} stops: {}", id(), LogText.of(cause.getMessage()));
+            } else {
+                LOG.error("{} stops: {}", id(), what, LogText.of(cause));
+            }
+        } finally {
+            end(cause);
         }
-        end(cause);
     }
 
+    /** Takes effect even if no memory is left. */
     private void end(Throwable cause) {
         failure.complete(cause);
         advanceTo(State.STOPPED);
@@ -333,7 +367,9 @@ public final class NettyReplica implements ControlledReplica {
     }
 
     private void advanceTo(State next) {
-        state.updateAndGet(now -> now.compareTo(next) < 0 ? next : now);
+        for (State now = state.get(); now.compareTo(next) < 0; now = state.get()) {
+            state.compareAndSet(now, next);
+        }
     }
 
     private void disconnect() {
@@ -499,21 +535,44 @@ public final class NettyReplica implements ControlledReplica {
         boolean replicaEnded = joinReplicaThread();
         lanes.stop(driver.service()::closeSnapshot);
         boolean serviceEnded = lanes.joinService(STOP_TIMEOUT_MILLIS);
-        boolean usigEnded = lanes.leaveUsig(STOP_TIMEOUT_MILLIS);
-        if (lanes.leaveStore(STOP_TIMEOUT_MILLIS) && replicaEnded && usigEnded) {
-            // Otherwise a thread still uses the store or the USIG, and they stay locked as long as this process runs.
-            lifecycle.close();
-        }
+        boolean isStoreClosed = closeStoreIfUnused(replicaEnded);
         disconnect();
         ticker.stop(STOP_TIMEOUT_MILLIS);
         workers.close(STOP_TIMEOUT_MILLIS);
         ReplicaId id = lifecycle.membership().self();
-        if (channels.close() && replicaEnded && serviceEnded && usigEnded) {
+        if (channels.close() && serviceEnded && isStoreClosed) {
             LOG.info("{} has been closed", id);
         } else {
             LOG.warn(
                     "{} has been closed, but one of its threads does not end: see whether its service, its USIG or its disk hangs",
                     id);
+        }
+        if (!isStoreClosed) {
+            Thread closer = new Thread(this::closeStoreLater, thread.getName() + "-closer");
+            closer.setDaemon(true);
+            closer.start();
+        }
+    }
+
+    /** Closes the store and the USIG, unless a thread still uses one of them after a bounded wait. */
+    private boolean closeStoreIfUnused(boolean replicaEnded) throws InterruptedException {
+        boolean usigEnded = lanes.leaveUsig(STOP_TIMEOUT_MILLIS);
+        boolean isUnused = lanes.leaveStore(STOP_TIMEOUT_MILLIS) && replicaEnded && usigEnded;
+        if (isUnused) {
+            lifecycle.close();
+        }
+        return isUnused;
+    }
+
+    /** The application may go on, and want to start the replica again. */
+    private void closeStoreLater() {
+        try {
+            while (!closeStoreIfUnused(joinReplicaThread())) {
+                LOG.debug("A thread still uses the store or the USIG");
+            }
+            LOG.info("{} has released its store", lifecycle.membership().self());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -14,13 +14,14 @@ import dev.quorate.transport.channel.Dialers;
 import dev.quorate.transport.channel.KeyCertificate;
 import dev.quorate.transport.channel.Listener;
 import dev.quorate.transport.channel.Members;
+import dev.quorate.transport.thread.EventLoops;
 import dev.quorate.transport.thread.IoThreads;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -37,7 +38,7 @@ final class ReplicaChannels {
     private static final int BIND_ATTEMPTS = 50;
     private static final int BIND_PAUSE_MILLIS = 20;
 
-    private final EventLoopGroup loops;
+    private final EventLoops loops;
     /** For the expensive steps of handshakes. */
     private final ThreadPoolExecutor tlsTasks;
 
@@ -46,7 +47,7 @@ final class ReplicaChannels {
     private ChannelSecurity security;
     private ReplicaInfo self;
     private Members members;
-    private Listener listener;
+    private volatile Listener listener;
     private Dialers dialers = Dialers.NONE;
     /** Incoming connections, held between two epochs. */
     private final List<Connection> accepted = new ArrayList<>();
@@ -78,6 +79,11 @@ final class ReplicaChannels {
         Members now = Members.of(config);
         members = members == null ? now : now.after(members);
         return members;
+    }
+
+    /** Why the channels can no longer be relied on; empty if they can. Never waits. */
+    Optional<Throwable> failure() {
+        return loops.failure().or(() -> Optional.ofNullable(listener).flatMap(Listener::failure));
     }
 
     Executor tlsTasks() {

@@ -2,6 +2,7 @@ package dev.quorate.transport.report;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.runtime.ReplicaObserver;
+import dev.quorate.core.service.LogText;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,7 +50,7 @@ final class GuardedObserver implements ReplicaObserver {
     /** Once: an observer that fails is likely to fail at every step. */
     private void failed(ReplicaId self, Throwable failure) {
         if (said.compareAndSet(false, true)) {
-            LOG.error("The observer of {} failed; further failures of it are not logged", self, failure);
+            LOG.error("The observer of {} failed; further failures of it are not logged", self, LogText.of(failure));
         }
     }
 }

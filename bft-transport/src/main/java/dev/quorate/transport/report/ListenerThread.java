@@ -1,6 +1,7 @@
 package dev.quorate.transport.report;
 
 import dev.quorate.core.ReplicaListener;
+import dev.quorate.core.service.LogText;
 import dev.quorate.transport.channel.LogThrottle;
 import dev.quorate.transport.thread.Waiter;
 import java.util.Queue;
@@ -109,7 +110,7 @@ final class ListenerThread {
         try {
             call.accept(listener);
         } catch (Throwable e) {
-            failures.log(note -> LOG.warn("{}: the listener failed{}", name, note, e));
+            failures.log(note -> LOG.warn("{}: the listener failed{}", name, note, LogText.of(e)));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.transport.report;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.runtime.Membership;
+import dev.quorate.core.service.LogText;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.transport.channel.LogThrottle;
 import dev.quorate.transport.channel.Rejections;
@@ -178,6 +179,6 @@ final class NoticeLog implements Consumer<Notice> {
     private void log(Level level, Notice notice, String what) {
         throttles
                 .computeIfAbsent(notice.getClass(), kind -> new LogThrottle())
-                .log(note -> LOG.atLevel(level).log("{} {}{}", membership.self(), what, note));
+                .log(note -> LOG.atLevel(level).log("{} {}{}", membership.self(), LogText.of(what), note));
     }
 }

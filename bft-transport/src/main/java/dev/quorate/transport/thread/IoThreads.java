@@ -1,24 +1,36 @@
 package dev.quorate.transport.thread;
 
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.internal.PlatformDependent;
+import java.net.InetSocketAddress;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** Makes the threads that serve channels. All are daemons. */
 public final class IoThreads {
+    private static final String RECORDER_EVENTS = "io.netty.jfr.enabled";
+
+    static {
+        // From 4.2.20 on, Netty registers with the flight recorder, which then keeps its class loader for ever.
+        if (PlatformDependent.class.getClassLoader() != ClassLoader.getSystemClassLoader()
+                && System.getProperties().putIfAbsent(RECORDER_EVENTS, "false") == null) {
+            try {
+                boolean unused = PlatformDependent.isWindows(); // Netty reads its properties at the first use.
+            } finally {
+                System.clearProperty(RECORDER_EVENTS);
+            }
+        }
+    }
+
     private IoThreads() {}
 
     /** One event loop for every two processors, but at most {@code most}. */
-    public static EventLoopGroup eventLoops(String name, int most) {
+    public static EventLoops eventLoops(String name, int most) {
         int processors = Runtime.getRuntime().availableProcessors();
-        return new MultiThreadIoEventLoopGroup(
-                Math.min(most, Math.max(1, processors / 2)),
-                new DefaultThreadFactory(name, true),
-                NioIoHandler.newFactory());
+        return new EventLoops(name, Math.min(most, Math.max(1, processors / 2)));
     }
 
     /** Threads for the expensive steps of handshakes. They end when idle. */
@@ -32,5 +44,15 @@ public final class IoThreads {
                 new DefaultThreadFactory(name, true));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /** Binds, and waits for the outcome. On the application's thread, Netty would leave a thread-local value that keeps the class loader. */
+    public static ChannelFuture bind(ServerBootstrap server, InetSocketAddress address) {
+        return server.config()
+                .group()
+                .submit(() -> server.bind(address))
+                .syncUninterruptibly()
+                .getNow()
+                .awaitUninterruptibly();
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +33,17 @@ public final class WorkerPool {
     private int idle;
     private boolean closed;
 
-    public WorkerPool(String name, int size) {
+    /** @param onError gets an {@link Error} that has ended a thread, on that thread */
+    public WorkerPool(String name, int size, Consumer<Throwable> onError) {
         for (int i = 0; i < size; i++) {
             Thread thread = new Thread(this::work, name + "-" + i);
             thread.setDaemon(true);
+            thread.setUncaughtExceptionHandler((ended, error) -> onError.accept(error));
             threads.add(thread);
         }
+    }
+
+    public void start() {
         threads.forEach(Thread::start);
     }
 
@@ -69,8 +75,7 @@ public final class WorkerPool {
         for (Runnable task = take(); task != null; task = take()) {
             try {
                 task.run();
-            } catch (Throwable e) {
-                // Errors too: the others' tasks need this thread.
+            } catch (RuntimeException e) {
                 failures.log(note -> LOG.error("A task failed unexpectedly{}", note, e));
             }
         }

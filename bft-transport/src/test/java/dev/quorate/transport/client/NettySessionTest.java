@@ -40,7 +40,8 @@ class NettySessionTest {
     @Test
     void whoeverWaitsIsToldOfAnyFailure() throws IOException {
         EventLoop loop = loops.next();
-        NettySession driver = new NettySession(loop, unableToSign(ClusterKeys.of(4, 1)), new Rejections("a test"));
+        NettySession driver =
+                new NettySession(loop, loop, unableToSign(ClusterKeys.of(4, 1)), new Rejections("a test"));
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         loop.execute(() -> driver.invoke(Bytes.EMPTY, result));
         assertFailed(result);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,8 @@ class WorkerPoolTest {
 
     @Test
     void replicasGoFirstAndClientsAreNotLockedOut() throws Exception {
-        WorkerPool pool = new WorkerPool("test-worker", 1);
+        WorkerPool pool = new WorkerPool("test-worker", 1, error -> {});
+        pool.start();
         CountDownLatch gate = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(12);
         List<String> order = Collections.synchronizedList(new ArrayList<>());
@@ -52,7 +54,8 @@ class WorkerPoolTest {
 
     @Test
     void aFailingTaskDoesNotEndItsThread() throws Exception {
-        WorkerPool pool = new WorkerPool("test-worker", 1);
+        WorkerPool pool = new WorkerPool("test-worker", 1, error -> {});
+        pool.start();
         CountDownLatch done = new CountDownLatch(1);
         pool.execute(() -> {
             throw new IllegalStateException("a test says so");
@@ -63,5 +66,17 @@ class WorkerPoolTest {
         pool.execute(() -> {
             throw new AssertionError("nothing runs after close");
         });
+    }
+
+    @Test
+    void anErrorIsReported() throws Exception {
+        CompletableFuture<Throwable> reported = new CompletableFuture<>();
+        WorkerPool pool = new WorkerPool("test-worker", 1, reported::complete);
+        pool.start();
+        pool.execute(() -> {
+            throw new OutOfMemoryError("a test says so");
+        });
+        assertThat(reported.get()).hasMessage("a test says so");
+        pool.close(10_000);
     }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.slf4j.LoggerFactory;
 
 /**
  * The USIG {@code ed25519} for a process that its replica cannot read: its first key vouches for those of all later
@@ -77,7 +78,10 @@ public final class VouchingUsigProvider extends Ed25519UsigProvider {
         try {
             signature = load(directory, voucher).certify(statement(now));
         } catch (UsigStateException e) {
-            // That key is lost, or others may have read it: only an administrator can vouch for the new one.
+            LoggerFactory.getLogger(VouchingUsigProvider.class)
+                    .warn(
+                            "The USIG's old key cannot vouch for its new one, so an administrator has to: {}",
+                            e.getMessage());
             return now;
         }
         byte[] attestation = ByteBuffer.allocate(Long.BYTES + voucher.key().length() + signature.length())

@@ -1,6 +1,7 @@
 package dev.quorate.monitor;
 
 import dev.quorate.monitor.Pages.Answer;
+import dev.quorate.transport.thread.IoThreads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -10,9 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -55,8 +54,7 @@ final class HttpListener implements AutoCloseable {
 
     private final Duration lifetime;
     private final BiFunction<HttpRequest, InetAddress, Answer> pages;
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("quorate-http-io", true), NioIoHandler.newFactory());
+    private final EventLoopGroup loop = IoThreads.eventLoops("quorate-http-io", 1);
     private final ExecutorService threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -79,7 +77,7 @@ final class HttpListener implements AutoCloseable {
             throws IOException {
         this.lifetime = lifetime;
         this.pages = pages;
-        ChannelFuture bound = new ServerBootstrap()
+        ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -88,9 +86,8 @@ final class HttpListener implements AutoCloseable {
                     protected void initChannel(SocketChannel channel) {
                         accept(channel);
                     }
-                })
-                .bind(at)
-                .awaitUninterruptibly();
+                });
+        ChannelFuture bound = IoThreads.bind(bootstrap, at);
         if (!bound.isSuccess()) {
             close();
             throw cannotListen(at, bound.cause());

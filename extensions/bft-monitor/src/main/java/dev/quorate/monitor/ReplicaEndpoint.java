@@ -23,7 +23,7 @@ import java.util.Map;
  *   <li>{@code /metrics}: everything that is counted, in the format that Prometheus reads
  *   <li>{@code /live}: 200 unless {@linkplain ReplicaHealth#needsRestart only a restart can help}
  *   <li>{@code /ready}: 200 while the replica is {@linkplain ReplicaHealth#READY ready}
- *   <li>{@code /may-stop}: 200 while it sees a quorum of the other replicas work. Stop it only then
+ *   <li>{@code /may-stop}: 200 while it sees a quorum of the other replicas work together. Stop it only then
  * </ul>
  *
  * <p>A probe that fails answers 503 and the reason. No answer waits for the replica.

@@ -20,6 +20,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Schedulers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -40,6 +43,8 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  */
 public final class LocalClient implements BftClient {
+    private static final ScheduledExecutorService TIMER = Schedulers.named("quorate-local-timer");
+
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
     private final Host host;
@@ -172,8 +177,12 @@ public final class LocalClient implements BftClient {
     public CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
         CompletableFuture<MapChanges> told = new CompletableFuture<>();
         tell(told, range, after);
-        return told.completeOnTimeout(
-                new MapChanges(List.of(), after, false), TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS);
+        Future<?> timeout = TIMER.schedule(
+                () -> told.complete(new MapChanges(List.of(), after, false)),
+                TimeUnit.NANOSECONDS.convert(wait),
+                TimeUnit.NANOSECONDS);
+        var unused = told.whenComplete((changes, failure) -> timeout.cancel(false));
+        return told;
     }
 
     private void tell(CompletableFuture<MapChanges> told, KeyRange range, SequenceNumber after) {

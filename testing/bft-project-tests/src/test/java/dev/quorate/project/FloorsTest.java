@@ -1,13 +1,18 @@
 package dev.quorate.project;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.ServiceLoader;
+import java.util.concurrent.Executor;
 
 /** Each module uses only those below it. */
 @ArchTag("lint")
@@ -74,6 +79,34 @@ class FloorsTest {
             .mayOnlyAccessLayers("crypto", "core")
             .ensureAllClassesAreContainedInArchitectureIgnoring("dev.quorate.project", "dev.quorate.testing")
             .because("a floor that knows what stands on it cannot be used, tested or understood without it");
+
+    @ArchTest
+    static final ArchRule PLUG_INS_ARE_FOUND_IN_ONE_WAY = noClasses()
+            .that()
+            .doNotHaveSimpleName("Plugins")
+            .and()
+            .resideOutsideOfPackage("..testkit..")
+            .should()
+            .accessClassesThat()
+            .belongToAnyOf(ServiceLoader.class)
+            .because("the thread's class loader may not see the plug-ins: use Plugins.of");
+
+    @ArchTest
+    static final ArchRule LIBRARIES_USE_NO_POOL_OF_THE_APPLICATION = noClasses()
+            .that()
+            .resideOutsideOfPackages("..sample..", "..simulator..", "..testkit..", "..junit..", "..testing..")
+            .should()
+            .callMethodWhere(
+                    DescribedPredicate.describe("it uses the common pool or Java's timer", FloorsTest::usesSharedPool))
+            .because("the application can fill or block those: pass an executor, or use Schedulers");
+
+    private static boolean usesSharedPool(JavaMethodCall call) {
+        boolean hasExecutor =
+                call.getTarget().getRawParameterTypes().stream().anyMatch(type -> type.isEquivalentTo(Executor.class));
+        return call.getTargetOwner().getPackageName().startsWith("java.")
+                && (call.getName().matches("commonPool|parallel\\w*|orTimeout|completeOnTimeout|delayedExecutor")
+                        || (call.getName().endsWith("Async") && !hasExecutor));
+    }
 
     @ArchTest
     static final ArchRule THE_OPERATOR_HAS_NO_CYCLES =

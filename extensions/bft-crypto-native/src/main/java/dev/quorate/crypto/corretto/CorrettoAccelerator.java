@@ -1,5 +1,6 @@
 package dev.quorate.crypto.corretto;
 
+import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
 import dev.quorate.crypto.Ed25519Accelerator;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
@@ -39,10 +40,18 @@ public final class CorrettoAccelerator implements Ed25519Accelerator {
         if ("false".equalsIgnoreCase(System.getProperty("quorate.native"))) {
             return Optional.empty();
         }
-        Optional<String> obstacle = Ed25519Corretto.obstacle();
-        if (obstacle.isPresent()) {
-            LOG.info("Signatures use no native code, because its library does not run here: {}", obstacle.get());
-            return Optional.empty();
+        if (!System.getProperty("os.name").equals("Linux")
+                || !System.getProperty("os.arch").equals("amd64")) {
+            Optional<String> obstacle = Ed25519Corretto.obstacle();
+            if (obstacle.isPresent()) {
+                LOG.info("Signatures use no native code, because its library does not run here: {}", obstacle.get());
+                return Optional.empty();
+            }
+        }
+        if (!Boolean.getBoolean("quorate.native")
+                && !lastsAsLongAsJava(AmazonCorrettoCryptoProvider.class.getClassLoader())) {
+            return without(
+                    "its thread would keep this application in memory after a redeployment, which -Dquorate.native=true accepts");
         }
         // The library holds off the garbage collector while it works. An older Java then gives up an allocation after
         // two retries, with an OutOfMemoryError that a flood of large requests could provoke.
@@ -57,6 +66,12 @@ public final class CorrettoAccelerator implements Ed25519Accelerator {
         } catch (InvalidKeyException | RuntimeException | LinkageError e) {
             return without(e.getMessage());
         }
+    }
+
+    private static boolean lastsAsLongAsJava(ClassLoader loader) {
+        return loader == null
+                || loader == ClassLoader.getSystemClassLoader()
+                || loader.getClass().getName().startsWith("org.springframework.boot.loader.");
     }
 
     private static Optional<SignatureScheme> without(String reason) {

@@ -53,6 +53,14 @@ final class DrawingConstructors extends MethodVisitor {
     }
 
     private boolean search(Class<?> record) {
+        if (record.getResource("/" + Type.getInternalName(record) + ".class") == null) {
+            System.getLogger(DrawingConstructors.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "The class loader has no class file of " + record.getName()
+                                    + ", so its constructors cannot be checked for clocks and"
+                                    + " randomness. Load it from a jar or a folder at every replica");
+        }
         reach(new Code(Type.getInternalName(record), "<init>", canonicalDescriptor(record)));
         while (!isFound && !unread.isEmpty()) {
             Code code = unread.pop();

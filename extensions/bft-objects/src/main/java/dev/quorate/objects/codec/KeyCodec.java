@@ -14,7 +14,9 @@ import java.time.OffsetDateTime;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -37,6 +39,9 @@ public final class KeyCodec {
             return of(Codecs.of(type));
         }
     };
+
+    /** A {@code ClassValue} in one of Java's own classes would keep this library's class loader for ever. */
+    private static final Map<Class<?>, KeyCodec> OF_JAVA = new ConcurrentHashMap<>();
 
     private final BiConsumer<Object, ByteArrayOutputStream> writer;
     private final Function<ByteBuffer, Object> reader;
@@ -105,9 +110,15 @@ public final class KeyCodec {
         return out.toByteArray();
     }
 
+    private static KeyCodec byClass(Class<?> type) {
+        return type.getClassLoader() == null
+                ? OF_JAVA.computeIfAbsent(type, absent -> of(Codecs.of(type)))
+                : BY_CLASS.get(type);
+    }
+
     /** Encodes a key with the codec of the key's own class, which must not be generic. */
     public static byte[] encodeByClass(Object key) {
-        return BY_CLASS.get(key instanceof Enum<?> constant ? constant.getDeclaringClass() : key.getClass())
+        return byClass(key instanceof Enum<?> constant ? constant.getDeclaringClass() : key.getClass())
                 .encode(key);
     }
 
@@ -125,7 +136,7 @@ public final class KeyCodec {
                 throw new UnfitException("value " + (i + 1) + " of a prefix does not fit: pass a value of the type "
                         + expected.getSimpleName());
             }
-            BY_CLASS.get(expected).write(values[i], out);
+            byClass(expected).write(values[i], out);
         }
         return out.toByteArray();
     }

@@ -6,8 +6,11 @@ import dev.quorate.objects.tools.ToolboxCalls.Turn;
 import dev.quorate.objects.tools.ToolboxCalls.Value;
 import dev.quorate.objects.tools.host.Waiter;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -40,6 +43,7 @@ public final class Lease implements AutoCloseable {
     private volatile boolean hasRunOut;
 
     private final AtomicBoolean isReleased = new AtomicBoolean();
+    private final Queue<Future<?>> timers = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isKept = new AtomicBoolean();
 
     /** The {@link #end} at which its loss was reported last. */
@@ -131,7 +135,13 @@ public final class Lease implements AutoCloseable {
     }
 
     private void at(long time, Runnable action) {
-        caller.waiter().later(Math.max(0, time - caller.waiter().now()), action);
+        timers.add(caller.waiter().schedule(Math.max(0, time - caller.waiter().now()), action));
+        dropTimers();
+    }
+
+    /** A released lease must not keep the timer's thread, and with that an application that has been removed. */
+    private void dropTimers() {
+        timers.removeIf(timer -> timer.isDone() || (isReleased.get() && timer.cancel(false)));
     }
 
     private void renewInBackground() {
@@ -187,6 +197,7 @@ public final class Lease implements AutoCloseable {
     }
 
     private boolean release(Fate fate) {
+        dropTimers();
         return Caller.join(caller.releases().send(new Releases.Release(id, ticket, fencing(), fate)));
     }
 

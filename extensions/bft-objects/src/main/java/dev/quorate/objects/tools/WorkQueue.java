@@ -1,5 +1,6 @@
 package dev.quorate.objects.tools;
 
+import dev.quorate.core.service.LogText;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.tools.ToolboxCalls.Fate;
 import dev.quorate.objects.tools.ToolboxCalls.Taken;
@@ -83,8 +84,9 @@ public final class WorkQueue<T> {
     static void reject(Caller caller, ObjectId id, UUID ticket, RuntimeException cause) {
         LOG.log(
                 System.Logger.Level.WARNING,
-                "Set aside an item of the " + id + " that this client cannot read: see WorkQueue.retryRejected",
-                cause);
+                LogText.of("Set aside an item of the " + id
+                        + " that this client cannot read: see WorkQueue.retryRejected"),
+                LogText.of(cause));
         var unused = caller.releases().send(new Releases.Release(id, ticket, ToolboxCalls.ANY, Fate.REJECTED));
     }
 

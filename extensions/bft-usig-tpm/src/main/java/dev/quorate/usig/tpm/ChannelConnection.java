@@ -1,6 +1,7 @@
 package dev.quorate.usig.tpm;
 
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.usig.UsigStateException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,7 +19,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A connection to a character device, or to swtpm's Unix socket. */
@@ -26,6 +28,7 @@ final class ChannelConnection implements Connection {
     /** A chip may take a minute to derive an RSA endorsement key. */
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
+    private static final ScheduledExecutorService DEADLINES = Schedulers.named("quorate-tpm-deadline");
     private static final int HEADER_BYTES = 10;
     /** The size of Linux's buffer for a TPM. */
     private static final int MAX_ANSWER_BYTES = 4096;
@@ -111,8 +114,7 @@ final class ChannelConnection implements Connection {
 
     /** Closes the channel at the deadline, and after any failure: a late answer must not pass for the next one. */
     private <T> T inTime(Exchange<T> exchange) throws IOException {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        var unused = done.orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS).exceptionallyAsync(late -> abandon());
+        ScheduledFuture<Boolean> timeout = DEADLINES.schedule(this::abandon, deadline.toNanos(), TimeUnit.NANOSECONDS);
         try {
             return exchange.run();
         } catch (IOException e) {
@@ -120,11 +122,11 @@ final class ChannelConnection implements Connection {
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("interrupted while waiting for the TPM at " + device);
             }
-            boolean isLate = done.isCompletedExceptionally();
+            boolean isLate = timeout.getDelay(TimeUnit.NANOSECONDS) <= 0;
             throw unreachable(
                     device, isLate ? new IOException("it did not answer within " + deadline.toMillis() + " ms") : e);
         } finally {
-            done.complete(true);
+            timeout.cancel(false);
         }
     }
 

@@ -1,10 +1,14 @@
 package dev.quorate.objects.tools.host;
 
+import dev.quorate.core.service.LogText;
+import dev.quorate.crypto.Schedulers;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -13,6 +17,7 @@ public interface Waiter {
     /** That of the machine. */
     Waiter SYSTEM = new Waiter() {
         private final long start = System.nanoTime();
+        private final ScheduledExecutorService timer = Schedulers.named("quorate-toolbox-timer");
 
         @Override
         public long now() {
@@ -34,7 +39,20 @@ public interface Waiter {
 
         @Override
         public void later(long nanos, Runnable action) {
-            CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS).execute(action);
+            Future<?> unused = schedule(nanos, action);
+        }
+
+        @Override
+        public Future<?> schedule(long nanos, Runnable action) {
+            return timer.schedule(() -> runAndReport(action), nanos, TimeUnit.NANOSECONDS);
+        }
+
+        private void runAndReport(Runnable action) {
+            try {
+                action.run();
+            } catch (RuntimeException | Error e) {
+                warn("A renewal or release of a lease has failed unexpectedly: " + e);
+            }
         }
     };
 
@@ -50,6 +68,12 @@ public interface Waiter {
     /** Does something after a while, on another thread, which it must not block. */
     void later(long nanos, Runnable action);
 
+    /** Acts like {@link #later}. Cancelling the result may drop the action, so that no thread waits for it. */
+    default Future<?> schedule(long nanos, Runnable action) {
+        later(nanos, action);
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Names a request for a lease. No other request of this client may have the same ticket. */
     default UUID newTicket() {
         return UUID.randomUUID();
@@ -57,7 +81,7 @@ public interface Waiter {
 
     /** Reports a failure that no caller is told of. */
     default void warn(String message) {
-        System.getLogger("dev.quorate.objects.tools.Toolbox").log(System.Logger.Level.WARNING, message);
+        System.getLogger("dev.quorate.objects.tools.Toolbox").log(System.Logger.Level.WARNING, LogText.of(message));
     }
 
     /** When {@code wait} is over, counted from now. */

@@ -1,0 +1,23 @@
+package dev.quorate.crypto;
+
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Timers of Quorate's own. The application can fill the common pool, and block the timer of {@code CompletableFuture}. Not for programs. */
+public final class Schedulers {
+    private Schedulers() {}
+
+    /** A scheduler that needs no closing: its daemon thread ends a second after the last task has run or was cancelled. */
+    public static ScheduledExecutorService named(String name) {
+        ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        });
+        scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
+        scheduler.allowCoreThreadTimeOut(true);
+        scheduler.setRemoveOnCancelPolicy(true);
+        return scheduler;
+    }
+}
