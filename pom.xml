@@ -59,7 +59,8 @@
     <netty.version>4.2.22.Final</netty.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Compiled against 4.37, the generated code calls a method that older versions lack: see LibraryVersionsTest. -->
+    <protobuf.version>4.36.2</protobuf.version>
     <!-- Generated code refuses a protobuf-java that is older than its protoc, and frameworks choose older ones. -->
     <protoc.version>4.31.1</protoc.version>
     <slf4j.version>2.0.20</slf4j.version>

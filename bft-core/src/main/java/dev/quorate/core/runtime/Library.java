@@ -20,11 +20,10 @@ public enum Library {
     PROTOBUF(
             "com.google.protobuf:protobuf-java",
             "4.31.1",
-            "4.37.1",
+            "4.36.2",
             "protobuf-java.version",
             "dev.quorate.core.wire.proto.Wire$Envelope"),
-    /** Before 1.78, a crafted signature could keep the verifier busy for ever (CVE-2024-30172). */
-    BOUNCY_CASTLE("org.bouncycastle:*", "1.78", "1.87", "", "org.bouncycastle.crypto.tls.TlsRsaKeyExchange"),
+    BOUNCY_CASTLE("org.bouncycastle:*", "1.84", "1.87", "", "org.bouncycastle.math.ec.rfc7748.X25519Field#decode255"),
     NETTY(
             "io.netty:*",
             "4.2",

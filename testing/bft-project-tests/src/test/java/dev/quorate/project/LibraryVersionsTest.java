@@ -17,6 +17,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,13 +58,14 @@ class LibraryVersionsTest {
                 "com.google.protobuf:protobuf-java:3.25.5",
                 "com.google.protobuf:protobuf-java:4.29.3",
                 "org.bouncycastle:bcprov-jdk18on:1.72",
+                "org.bouncycastle:bcprov-jdk18on:1.83",
                 "io.netty:netty-transport:4.1.118.Final",
                 "io.netty:netty-handler:4.1.118.Final",
                 "io.micrometer:micrometer-registry-prometheus:1.12.13",
                 "com.fasterxml.jackson.core:jackson-core:2.17.2"
             })
     void aJarThatIsTooOldIsNamed(String artifact) throws Exception {
-        assertThat(run(classPathWith(List.of(artifact))))
+        assertThat(run(classPathWith(false, artifact)))
                 .contains(
                         "refused: Quorate needs " + artifact.substring(0, artifact.indexOf(':')), "set the version to");
     }
@@ -72,10 +74,11 @@ class LibraryVersionsTest {
     @Tag("long")
     @Test
     void jarsThatAreNewEnoughWork() throws Exception {
-        assertThat(run(classPathWith(List.of(
+        assertThat(run(classPathWith(
+                        false,
                         "com.google.protobuf:protobuf-java:4.31.1",
-                        "org.bouncycastle:bcprov-jdk18on:1.78",
-                        "io.netty:netty-handler:4.2.0.Final"))))
+                        "org.bouncycastle:bcprov-jdk18on:1.84",
+                        "io.netty:netty-handler:4.2.0.Final")))
                 .containsOnlyOnce("mixes the versions")
                 .contains("the sum is 7");
     }
@@ -83,8 +86,25 @@ class LibraryVersionsTest {
     @Tag("long")
     @Test
     void aMissingModuleIsNamed() throws Exception {
-        assertThat(run(classPathWith(List.of()), "--limit-modules=java.se"))
+        assertThat(run(Programs.classPath(), "--limit-modules=java.se"))
                 .contains("refused: ", "--add-modules jdk.management ");
+    }
+
+    /** The compiler may choose an overload that only a newer version has, in code that a short run does not reach. */
+    @Tag("long")
+    @Test
+    void theOldestVersionsHaveAllThatQuorateCalls() throws Exception {
+        List<Path> classPath = classPathWith(
+                true,
+                "com.google.protobuf:protobuf-java:4.31.1",
+                "org.bouncycastle:bcprov-jdk18on:1.84",
+                "org.bouncycastle:bcpkix-jdk18on:1.84",
+                "io.netty:netty-codec-http:4.2.0.Final",
+                "com.fasterxml.jackson.core:jackson-databind:2.18.0",
+                "io.micrometer:micrometer-registry-prometheus:1.13.0");
+
+        assertThat(Linkage.missingOn(classPath)).isEmpty();
+        assertThat(run(classPath)).contains("the sum is 7").doesNotContain("mixes");
     }
 
     /** The application. */
@@ -103,22 +123,34 @@ class LibraryVersionsTest {
         }
     }
 
-    private String classPathWith(List<String> artifacts) throws IOException, InterruptedException {
+    /** This test's class path, with these artifacts in place of the versions of the build. */
+    private List<Path> classPathWith(boolean isTransitive, String... artifacts)
+            throws IOException, InterruptedException {
+        Programs.assumeInstalled("mvn");
+        String coordinates = "<groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version>";
+        String pom = "<project><modelVersion>4.0.0</modelVersion>\nexample:example:1\n<dependencies><dependency>\n"
+                + String.join("\n</dependency><dependency>\n", artifacts) + "\n</dependency></dependencies></project>";
+        Files.writeString(dir.resolve("pom.xml"), pom.replaceAll("(.+):(.+):(.+)", coordinates));
+        Programs.run(new ProcessBuilder(
+                        "mvn",
+                        "-B",
+                        "-q",
+                        "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
+                        "-DexcludeTransitive=" + !isTransitive)
+                .directory(dir.toFile()));
         List<Path> jars = new ArrayList<>(Programs.classPath());
-        for (String artifact : artifacts) {
-            Programs.assumeInstalled("mvn");
-            Programs.run(new ProcessBuilder(
-                            "mvn", "-q", "-N", "dependency:copy", "-Dartifact=" + artifact, "-DoutputDirectory=" + dir)
-                    .directory(Sources.ROOT.toFile()));
-            String[] parts = artifact.split(":", -1);
-            assertThat(jars.removeIf(jar -> jar.getFileName().toString().matches(parts[1] + "-\\d.*")))
-                    .isTrue();
-            jars.add(dir.resolve(parts[1] + "-" + parts[2] + ".jar"));
+        for (Path chosen : Programs.filesIn(dir.resolve("target/dependency"))) {
+            jars.removeIf(jar -> artifactOf(jar).equals(artifactOf(chosen)));
+            jars.add(chosen);
         }
-        return jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        return jars;
     }
 
-    private String run(String classPath, String... options) throws IOException, InterruptedException {
+    private static String artifactOf(Path jar) {
+        return jar.getFileName().toString().replaceFirst("-\\d.*", "");
+    }
+
+    private String run(List<Path> classPath, String... options) throws IOException, InterruptedException {
         ClusterFolder.create(
                 dir,
                 ClusterFolder.Choices.of(Protocol.PBFT).withLimits(Patience.limits()),
@@ -126,7 +158,11 @@ class LibraryVersionsTest {
                 1);
         List<String> command = new ArrayList<>(List.of(Programs.JAVA, "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of(options));
-        command.addAll(List.of("-cp", classPath, LibraryVersionsTest.class.getName(), dir.toString()));
+        command.addAll(List.of(
+                "-cp",
+                classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+                LibraryVersionsTest.class.getName(),
+                dir.toString()));
         return Programs.run(new ProcessBuilder(command));
     }
 }

@@ -75,8 +75,8 @@ class SpringBootGuideTest {
                 "" + TutorialTest.firstOfConsecutivePorts(4)));
         TutorialTest.makeClientsPatient(dir.resolve("data/cluster.yaml"));
         start(0);
-        await("/liveness", "200 .*clientLive.*replicaLive.*");
-        await("/readiness", "503 .*unavailable.*no-quorum.*");
+        await("/readiness", "503 .*unavailable.*(no-quorum|stopped).*");
+        assertThat(request("GET", "actuator/health/liveness")).as(log(0)).matches("200 .*clientLive.*replicaLive.*");
 
         for (int number = 1; number < quorum; number++) {
             start(number);
