@@ -24,6 +24,7 @@ public enum Library {
             "protobuf-java.version",
             "dev.quorate.core.wire.proto.Wire$Envelope"),
     BOUNCY_CASTLE("org.bouncycastle:*", "1.84", "1.87", "", "org.bouncycastle.math.ec.rfc7748.X25519Field#decode255"),
+    SLF4J("org.slf4j:*", "2.0", "2.0.20", "slf4j.version", "org.slf4j.Logger#atLevel"),
     NETTY(
             "io.netty:*",
             "4.2",

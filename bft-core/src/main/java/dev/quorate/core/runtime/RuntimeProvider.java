@@ -31,6 +31,7 @@ public interface RuntimeProvider {
      */
     static RuntimeProvider find() {
         Library.requireModules("java.logging", "java.management", "jdk.management");
+        Library.SLF4J.require(RuntimeProvider.class.getClassLoader());
         Library.PROTOBUF.require(RuntimeProvider.class.getClassLoader());
         return Plugins.of(RuntimeProvider.class)
                 .findFirst()

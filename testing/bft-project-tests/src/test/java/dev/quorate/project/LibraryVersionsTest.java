@@ -59,6 +59,7 @@ class LibraryVersionsTest {
                 "com.google.protobuf:protobuf-java:4.29.3",
                 "org.bouncycastle:bcprov-jdk18on:1.72",
                 "org.bouncycastle:bcprov-jdk18on:1.83",
+                "org.slf4j:slf4j-api:1.7.36",
                 "io.netty:netty-transport:4.1.118.Final",
                 "io.netty:netty-handler:4.1.118.Final",
                 "io.micrometer:micrometer-registry-prometheus:1.12.13",
@@ -141,7 +142,7 @@ class LibraryVersionsTest {
         List<Path> jars = new ArrayList<>(Programs.classPath());
         for (Path chosen : Programs.filesIn(dir.resolve("target/dependency"))) {
             jars.removeIf(jar -> artifactOf(jar).equals(artifactOf(chosen)));
-            jars.add(chosen);
+            jars.add(0, chosen);
         }
         return jars;
     }

@@ -95,8 +95,7 @@ class SpringBootGuideTest {
         await("/readiness", "200 .*");
         assertThat(request("POST", "visits/home")).isEqualTo("200 2");
 
-        Programs.run(
-                visits("quorate", "clients", "revoke", "data", "0", "--client", "1", "--force", "--timeout", "120"));
+        Programs.run(visits("quorate", "clients", "revoke", "data", "0", "--client", "1", "--timeout", "120"));
         await("", "503 .*closed.*");
         await("/liveness", "503 .*closed.*");
     }
