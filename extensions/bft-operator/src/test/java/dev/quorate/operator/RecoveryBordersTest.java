@@ -324,8 +324,11 @@ class RecoveryBordersTest {
             StringWriter out = new StringWriter();
             CommandLine program = new CommandLine(CommandSpec.create()).setOut(new PrintWriter(out, true));
 
-            RecoverCommand.carryOut(
-                    program.getCommandSpec(), folder(), List.of(backup, folder().resolve("epoch-0-admin-0.decision")));
+            new RecoverCommand()
+                    .carryOut(
+                            program.getCommandSpec(),
+                            folder(),
+                            List.of(backup, folder().resolve("epoch-0-admin-0.decision")));
 
             assertThat(out.toString()).contains("is not carried out");
         }
@@ -355,8 +358,11 @@ class RecoveryBordersTest {
             CommandLine program = new CommandLine(new WithService())
                     .setOut(new PrintWriter(out, true))
                     .setErr(new PrintWriter(out, true));
-            RecoverCommand.carryOut(
-                    program.getCommandSpec(), folder(), List.of(backup, folder().resolve("epoch-0-admin-0.decision")));
+            new RecoverCommand()
+                    .carryOut(
+                            program.getCommandSpec(),
+                            folder(),
+                            List.of(backup, folder().resolve("epoch-0-admin-0.decision")));
             assertThat(out.toString())
                     .containsOnlyOnce("not carried out for replica")
                     .contains("replica 2");
