@@ -17,7 +17,7 @@ final class DriverRunsTest {
         "PBFT, false, 1698, MISMATCHED_PEER_IGNORED FALSE_CHECKSUMS",
         "MINBFT, false, 31, USIG_BUDGET_SPENT",
         "PBFT, false, 100, CALL_OVER_BUDGET WRAPPED_MAP_RESTORED",
-        "MINBFT, false, 142, ONLY_ONE_HEARS_ALL",
+        "PBFT, false, 156, ONLY_ONE_HEARS_ALL",
         "PBFT, true, 110, REMOVED_WHILE_AWAY"
     })
     void aSeedHoldsAndReachesItsSituations(Protocol protocol, boolean changes, long seed, String situations) {

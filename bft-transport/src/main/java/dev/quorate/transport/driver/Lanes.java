@@ -86,7 +86,7 @@ final class Lanes {
      * @param closeSnapshot runs on the service's thread, once no snapshot is being written
      */
     synchronized void stop(Runnable closeSnapshot) {
-        if (stopped) {
+        if (service.executor.isShutdown()) {
             return;
         }
         stopped = true;

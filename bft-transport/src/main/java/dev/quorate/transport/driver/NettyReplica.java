@@ -44,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,9 @@ public final class NettyReplica implements ControlledReplica {
     private static final long CHECKPOINT_TIMEOUT_MILLIS = 10_000;
     private static final long LONGEST_FOR_UIS_MILLIS = 60_000;
     private static final long STATUS_TIMEOUT_MILLIS = 1000;
+    private static final int MOST_SECONDS_FOR_MEMORY = 60;
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final BooleanSupplier NO_WORK = () -> false;
     /** How long a replica that stops waits for a checkpoint without a quorum: the last votes may be in its queues. */
     private static final long WITHOUT_QUORUM_MILLIS = 200;
 
@@ -93,6 +97,7 @@ public final class NettyReplica implements ControlledReplica {
     private final Ticker ticker;
     private final ResultFlow results = new ResultFlow();
     private final ReplicaDriver driver;
+    private final Waiter waiter = new Waiter();
     private final ReplicaLoop loop;
     private final Thread thread;
 
@@ -122,7 +127,7 @@ public final class NettyReplica implements ControlledReplica {
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors(), this::onThreadFailed);
         lanes = new Lanes(name, this::onFailed);
         driver = new ReplicaDriver(lifecycle, new Machine(), reports.observer());
-        loop = new ReplicaLoop(driver, new Waiter());
+        loop = new ReplicaLoop(driver, waiter);
         ticker = new Ticker(name + "-ticker", ReplicaDriver.TICK_PERIOD, this::tick);
         thread = new Thread(this::run, name);
         thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
@@ -280,9 +285,24 @@ public final class NettyReplica implements ControlledReplica {
             }
         } finally {
             advanceTo(State.STOPPED);
-            lanes.stop(driver.service()::closeSnapshot);
-            disconnect(); // No peer must mistake this replica for a live one.
-            reports.observer().stopped(id());
+            windUp();
+        }
+    }
+
+    /** If the heap is full, this waits for the application to let go: peers and listeners have to learn of the end. */
+    private void windUp() {
+        for (int attempt = 0; attempt < MOST_SECONDS_FOR_MEMORY; attempt++) {
+            try {
+                if (attempt > 0) {
+                    LOG.error("{} has stopped while the heap was full", id(), LogText.of(failure.getNow(null)));
+                }
+                lanes.stop(driver.service()::closeSnapshot);
+                disconnect(); // No peer must mistake this replica for a live one.
+                reports.observer().stopped(id());
+                return;
+            } catch (OutOfMemoryError e) {
+                waiter.await(SECOND_NANOS, NO_WORK);
+            }
         }
     }
 
