@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ordinary seeds that reach cross-checks, budgets, cut links, and a removal while away. */
 final class DriverRunsTest {
@@ -42,5 +43,12 @@ final class DriverRunsTest {
 
         assertThat(result.coverage().of("replica gets a HANDOVER from a peer with other declarations"))
                 .isPositive();
+    }
+
+    /** These seeds draw a one-way link, and long pauses of up to <i>f</i> replicas. */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 9})
+    void aSingleReplicaRuns(long seed) {
+        Simulation.ofRegisters().replicas(1).run(seed).requireHolds();
     }
 }

@@ -82,7 +82,7 @@ final class LastingFaults {
         if (flappingLinks) {
             flappingLinks(plan, phase);
         }
-        if (oneWayLink) {
+        if (oneWayLink && replicas.size() > 1) {
             oneWayLink(plan, phase);
         }
         if (largeState) {
@@ -179,7 +179,7 @@ final class LastingFaults {
     /** Of one replica, or of up to f; each takes its time for all that has piled up. */
     private void longPauses(Plan plan, long phase) {
         Randomness random = seed.stream("swarm: who pauses for long");
-        List<Peer> group = random.shuffled(replicas).subList(0, random.between(1, f));
+        List<Peer> group = random.shuffled(replicas).subList(0, random.between(1, Math.max(1, f)));
         for (int times = random.between(1, 2); times > 0; times--) {
             long at = random.between(0, phase / 4);
             plan.add(Fault.Kind.PAUSE, at, random.between(phase / 3, phase), group, (int) random.skewed(5, 200));
