@@ -45,9 +45,10 @@ final class DriverRunsTest {
                 .isPositive();
     }
 
-    /** These seeds draw a one-way link, and long pauses of up to <i>f</i> replicas. */
+    /** These seeds draw a one-way link, long pauses of up to <i>f</i> replicas, and flapping links. */
     @ParameterizedTest
-    @ValueSource(longs = {2, 9})
+    @ValueSource(longs = {2, 9, 24})
+    @Tag("long")
     void aSingleReplicaRuns(long seed) {
         Simulation.ofRegisters().replicas(1).run(seed).requireHolds();
     }

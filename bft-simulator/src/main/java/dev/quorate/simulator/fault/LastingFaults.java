@@ -79,13 +79,13 @@ final class LastingFaults {
     /** Those of a run; {@code faulty} are the replicas that stay faulty. */
     List<Fault> faults(int firstIndex, long phase, List<FaultyReplica> faulty) {
         Plan plan = new Plan(firstIndex, new ArrayList<>());
-        if (flappingLinks) {
+        if (flappingLinks && replicas.size() > 1) {
             flappingLinks(plan, phase);
         }
         if (oneWayLink && replicas.size() > 1) {
             oneWayLink(plan, phase);
         }
-        if (largeState) {
+        if (largeState && replicas.size() > 1) {
             longTransfers(plan, phase);
         }
         if (wrongClocks) {
