@@ -101,7 +101,8 @@ final class WireGenerators {
                                 Arbitraries.integers().list().ofMaxSize(8),
                                 sequenceNumbers(),
                                 Arbitraries.integers().list().ofMaxSize(8),
-                                Arbitraries.integers().list().ofMaxSize(8))
+                                Arbitraries.integers().list().ofMaxSize(8),
+                                Arbitraries.integers().between(0, 99).list().ofMaxSize(4))
                         .as(CrossCheck::new);
             case INSPECT ->
                 Combinators.combine(clients(), Arbitraries.longs(), Arbitraries.of(true, false))
