@@ -15,11 +15,12 @@ import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.evolution.KnownAs;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client's view of a stored collection, to watch its entries and to prove them. Immutable and thread-safe, so it fits a constant
+ * A client's view of a stored collection, to watch, read and prove its entries. Immutable and thread-safe, so it fits a constant
  * in the interface:
  *
  * <pre>{@code
@@ -108,6 +109,44 @@ public final class Entries<K, V> {
     /** Resumes the watch of a prefix at its {@link Watch#position}. Returns at once. */
     public Watch<K, V> watch(BftClient client, Prefix<K> prefix, SequenceNumber after) {
         return new Watch<>(client, new Values<>(layout), layout.range(prefix), after);
+    }
+
+    /**
+     * Entries in the order of their keys.
+     *
+     * @param next the cursor for the next page; empty after the last one
+     */
+    public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<Bytes> next) {}
+
+    /**
+     * Reads one page of the entries that a watch of the same keys follows. It needs level 4, and the right to that watch. Each page is
+     * a call of its own. The future fails as that of {@link BftClient#read} does.
+     *
+     * @param cursor {@link Bytes#EMPTY} for the first page, and then {@link Page#next}
+     * @param limit at least 1. A page may have fewer entries, even if more follow
+     */
+    public CompletableFuture<Page<K, V>> read(BftClient client, Span<K> span, Bytes cursor, int limit) {
+        return read(client, new PageRead(range(span), cursor, limit));
+    }
+
+    /** {@linkplain #read(BftClient, Span, Bytes, int) Reads one page} of the keys with a prefix. */
+    public CompletableFuture<Page<K, V>> read(BftClient client, Prefix<K> prefix, Bytes cursor, int limit) {
+        return read(client, new PageRead(layout.range(prefix), cursor, limit));
+    }
+
+    private CompletableFuture<Page<K, V>> read(BftClient client, PageRead read) {
+        Values<K, V> values = new Values<>(layout);
+        return read.send(client).thenCompose(reply -> {
+            List<Bytes> stored =
+                    reply.entries().stream().map(StateMap.Entry::value).toList();
+            return values.fetch(client, stored)
+                    .thenApply(declarations -> new Page<>(
+                            reply.entries().stream()
+                                    .map(entry ->
+                                            Map.entry(layout.decodeKey(entry.key()), values.decode(entry.value())))
+                                    .toList(),
+                            Optional.of(reply.next()).filter(next -> !next.isEmpty())));
+        });
     }
 
     private KeyRange range(Span<K> span) {

@@ -139,7 +139,7 @@ final class HostedObject {
         hasCheckedRights = true;
     }
 
-    private void undoStrayChanges() {
+    void undoStrayChanges() {
         if (isDistrusted && !state.isUnchanged()) {
             renew(); // The fields may have changed at this replica only.
         }

@@ -135,6 +135,10 @@ final class HostedObjects {
     }
 
     byte[] execute(Operation operation, StateMap state) throws Exception {
+        Optional<PageRead> page = PageRead.of(operation);
+        if (page.isPresent()) {
+            return answer(page.get(), operation, state);
+        }
         Call call = admit(operation, state, true);
         if (!call.signature().isReadOnly()) {
             lastChanged = operation.sequenceNumber();
@@ -148,6 +152,10 @@ final class HostedObjects {
     }
 
     ReadResult read(Operation operation, StateMap state) throws Exception {
+        Optional<PageRead> page = PageRead.of(operation);
+        if (page.isPresent()) {
+            return ReadResult.of(answer(page.get(), operation, state), lastChanged);
+        }
         Call call = admit(operation, state, false);
         if (!call.signature().isReadOnly()) {
             throw new UnsupportedOperationException(call.signature() + " is not @ReadOnly");
@@ -319,6 +327,26 @@ final class HostedObjects {
             return true;
         } finally {
             tables.end();
+        }
+    }
+
+    private byte[] answer(PageRead read, Operation operation, StateMap state) {
+        boolean isShown = showsEntries(operation.client(), read.range(), state);
+        return (isShown ? read.answer(state, operation.rules().limits()) : PageRead.Reply.EMPTY).encode();
+    }
+
+    /** The rule of an empty collection is not asked, because another replica's code may lack that collection. */
+    private boolean showsEntries(ClientId client, KeyRange range, StateMap state) {
+        if (tables.find(range.from(), range.to())
+                .filter(table -> new Census(state.get(table.layout().censusKey())).size() > 0)
+                .isEmpty()) {
+            return false;
+        }
+        objects.values().forEach(HostedObject::undoStrayChanges); // All replicas must decide from the same state.
+        try {
+            return mayWatch(client, range, state);
+        } catch (OperationRefusedException | RuntimeException e) {
+            return false;
         }
     }
 

@@ -22,6 +22,8 @@ import java.util.function.IntFunction;
 
 /** The methods of a service. Finds the one that a client calls, also if the client has an earlier version of it. */
 final class Methods {
+    static final String NO_SUCH_METHOD = "The replicas have no such method.";
+
     /** In characters. A reason may quote the client's description. */
     private static final int MAX_REASON = 2_000;
 
@@ -160,7 +162,7 @@ final class Methods {
     private Found firstFormat(long id, Bytes operation, Codec.Source in) throws OperationRefusedException {
         Signature signature = byId.get(id);
         if (signature == null) {
-            throw new OperationRefusedException("The replicas have no such method. They have "
+            throw new OperationRefusedException(NO_SUCH_METHOD + " They have "
                     + String.join(", ", objects.apply(version)) + ", perhaps in another version than this client");
         }
         return new Found(signature, () -> firstFormat(signature, operation, in));

@@ -8,6 +8,9 @@ import java.util.function.Predicate;
  * Says who may {@linkplain Entries#watch watch} which keys of a stored collection. A watcher sees values without calling a method, so
  * no check in a method applies to it. A rule may read the object's state. What it changes in plain fields is undone before the next
  * call. It cannot write to stored collections, and {@link Agreed} is not available.
+ *
+ * <p>From level 4 on, the rule also decides who may {@linkplain Entries#read read} the keys. That is a call, so the rule must be
+ * deterministic, like a method.
  */
 @FunctionalInterface
 public interface WatchRule<K> {

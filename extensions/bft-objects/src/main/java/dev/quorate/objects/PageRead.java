@@ -1,0 +1,157 @@
+package dev.quorate.objects;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.CodedInputStream;
+import dev.quorate.core.BftClient;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Operation;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.Versions;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Codec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The call behind {@link Entries#read}, from level 4 on.
+ *
+ * <pre>
+ * call    ID, from, to, cursor, limit
+ * reply   the next cursor, which is empty after the last page; then a key and a value for each entry, as they are stored
+ * </pre>
+ *
+ * <p>A client that may not watch the range gets an empty page, as for a collection that is empty or does not exist. So replicas agree
+ * while only some of them have the code for a new collection. The client learns the reason from a watch, which is not ordered.
+ *
+ * @param range what the {@link WatchRule} judges, on every page
+ * @param cursor the first key of this page in the map; empty for the first page
+ */
+record PageRead(KeyRange range, Bytes cursor, int limit) {
+    /** Stands where a {@link Call} has its id. */
+    private static final long ID = 0x4547415054524f51L;
+
+    private static final int MAX_ENTRIES = 10_000;
+    private static final int MAX_BYTES = 256 << 10;
+
+    /** The lengths of a key and its value take no more. */
+    private static final int FRAMING_BYTES = 8;
+
+    /** The stored entries of a page. */
+    record Reply(List<StateMap.Entry> entries, Bytes next) {
+        static final Reply EMPTY = new Reply(List.of(), Bytes.EMPTY);
+
+        byte[] encode() {
+            return Codec.bytesOf(out -> {
+                out.writeByteArrayNoTag(next.unsafeArray());
+                for (StateMap.Entry entry : entries) {
+                    out.writeByteArrayNoTag(entry.key().unsafeArray());
+                    out.writeByteArrayNoTag(entry.value().unsafeArray());
+                }
+            });
+        }
+
+        static Reply decode(byte[] answer) {
+            CodedInputStream in = CodedInputStream.newInstance(answer);
+            try {
+                Bytes next = bytes(in);
+                List<StateMap.Entry> entries = new ArrayList<>();
+                while (!in.isAtEnd()) {
+                    entries.add(new StateMap.Entry(bytes(in), bytes(in)));
+                }
+                return new Reply(entries, next);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    PageRead {
+        if (limit < 1) {
+            throw new IllegalArgumentException("the limit must be at least 1");
+        } else if (!cursor.isEmpty() && (cursor.length() > StateMap.MAX_KEY_BYTES || !range.contains(cursor))) {
+            throw new IllegalArgumentException(
+                    "the cursor is not one of these keys: ask for the same keys on every page");
+        }
+    }
+
+    private static Bytes bytes(CodedInputStream in) throws IOException {
+        return Bytes.wrap(in.readByteArray());
+    }
+
+    byte[] encode() {
+        return Codec.bytesOf(out -> {
+            out.writeFixed64NoTag(ID);
+            out.writeByteArrayNoTag(range.from().unsafeArray());
+            out.writeByteArrayNoTag(range.to().orElseThrow().unsafeArray());
+            out.writeByteArrayNoTag(cursor.unsafeArray());
+            out.writeUInt32NoTag(limit);
+        });
+    }
+
+    // --- at a replica
+
+    /** Empty for any other operation. A malformed read is then refused like an unknown method. */
+    static Optional<PageRead> of(Operation operation) {
+        byte[] given = operation.bytes().unsafeArray();
+        CodedInputStream in = CodedInputStream.newInstance(given);
+        try {
+            if (!operation.rules().has(Versions.Feature.ENTRY_READS) || in.readFixed64() != ID) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                            new PageRead(new KeyRange(bytes(in), Optional.of(bytes(in))), bytes(in), in.readUInt32()))
+                    .filter(read -> Arrays.equals(read.encode(), given));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A page has at least one entry. Beyond that, it stays well within the limits on a call and its result. */
+    Reply answer(StateMap state, Limits limits) {
+        int most = share(limits, Limit.MAX_CALL_READS, Math.min(limit, MAX_ENTRIES));
+        long bytesLeft = share(limits, Limit.MAX_CALL_READ_BYTES, share(limits, Limit.MAX_RESULT_BYTES, MAX_BYTES));
+        List<StateMap.Entry> page = new ArrayList<>();
+        for (StateMap.Entry entry : state.range(cursor.isEmpty() ? range.from() : cursor, range.to())) {
+            bytesLeft -= entry.key().length() + entry.value().length() + FRAMING_BYTES;
+            if (!page.isEmpty() && (page.size() >= most || bytesLeft < 0)) {
+                return new Reply(page, entry.key());
+            }
+            page.add(entry);
+        }
+        return new Reply(page, Bytes.EMPTY);
+    }
+
+    private static int share(Limits limits, Limit limit, int wanted) {
+        return limits.get(limit) == 0 ? wanted : Math.min(wanted, limits.get(limit) / 4);
+    }
+
+    // --- at a client
+
+    /** An empty page counts only if the client may watch the range both before and after it. */
+    CompletableFuture<Reply> send(BftClient client) {
+        return client.watch(range)
+                .thenCompose(allowed -> client.read(encode()).exceptionallyCompose(PageRead::explained))
+                .thenApply(Reply::decode)
+                .thenCompose(reply -> reply.entries().isEmpty()
+                        ? client.watch(range).thenApply(allowed -> reply)
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    private static CompletableFuture<byte[]> explained(Throwable failure) {
+        boolean isUnknown = String.valueOf(failure.getMessage()).contains(Methods.NO_SUCH_METHOD);
+        return CompletableFuture.failedFuture(
+                isUnknown
+                        ? InvocationException.refused(
+                                "Reading entries needs level 4: raise the cluster's level".getBytes(UTF_8))
+                        : failure);
+    }
+}
